@@ -79,6 +79,10 @@ const rules = [
   ]),
   only('core-features-service', CORE, 'features/service/', ['(base|node)/']),
   only('core-features-replicated', CORE, 'features/replicated/', ['(base|node|store|platform)/']),
+  only('core-features-presence', CORE, 'features/presence/', [
+    '(base|node)/',
+    'features/replicated/(types|value/json)',
+  ]),
   only('core-features-shared', CORE, 'features/shared/', [
     '(base|node|platform|engines/tabs|features/service)/',
   ]),

@@ -12,6 +12,7 @@ export { useMembers } from './use-members.ts';
 export { useNode } from './use-node.ts';
 export { useNodeStatus } from './use-node-status.ts';
 export { useNow } from './use-now.ts';
+export { usePresence } from './use-presence.ts';
 export { useReplicated, useReplicatedReady } from './use-replicated.ts';
 export { type RoomJoinOptions, type RoomSnapshot, useRoom, useRoomProgress } from './use-room.ts';
 export { useService } from './use-service.ts';

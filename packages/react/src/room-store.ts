@@ -5,6 +5,7 @@ type Observed = (typeof OBSERVED)[number];
 type Source = Pick<Replicated<unknown>, Observed | 'ready' | 'subscribe'> & {
   readonly actions: object;
   readonly node: DoyenNode;
+  readonly presence?: unknown;
 };
 type Call = (...parameters: unknown[]) => Promise<unknown>;
 
@@ -84,6 +85,7 @@ export class RoomStore<Room extends Source> {
       ...Object.fromEntries(OBSERVED.map((name) => [name, this.room[name]])),
       actions: this.#actions,
       error: this.#failure ?? this.#error,
+      presence: this.room.presence,
       room: this.room,
     };
     if (Object.keys(next).every((name) => next[name] === this.#fields[name])) return this.#snapshot;

@@ -1,6 +1,7 @@
 // Import only types, so that mutative stays out of applications that never call `replicated()`.
 import type { Immutable, Replicated } from '@doyen/core/replicated';
-import { useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react';
+import { useEffect, useState, useSyncExternalStore } from 'react';
+import { useSelection } from './use-selection.ts';
 
 /**
  * Subscribes to a `replicated()` state, or to a part of it.
@@ -40,29 +41,9 @@ export function useReplicated<State, Selection = Immutable<State>>(
 export function useReplicated(
   state: Replicated<unknown> | null | undefined,
   selector?: (value: unknown) => unknown,
-  isEqual: (previous: unknown, next: unknown) => boolean = Object.is,
+  isEqual?: (previous: unknown, next: unknown) => boolean,
 ): unknown {
-  // Keeps an equal selection's identity when an inline selector resets the cache below.
-  const rendered = useRef<{ state: unknown; selection: unknown } | null>(null);
-  const getSelection = useMemo(() => {
-    // React would rerender forever if the same value produced a new selection on every read.
-    let cached: { value: unknown; selection: unknown } | undefined;
-    return () => {
-      if (!state) return undefined;
-      const { value } = state;
-      if (cached && cached.value === value) return cached.selection;
-      const previous = cached ?? (rendered.current?.state === state ? rendered.current : null);
-      const next = selector ? selector(value) : value;
-      const isUnchanged = previous && isEqual(previous.selection, next);
-      cached = { value, selection: isUnchanged ? previous.selection : next };
-      return cached.selection;
-    };
-  }, [state, selector, isEqual]);
-  const selection = useSyncExternalStore(state?.subscribe ?? ignore, getSelection, getSelection);
-  useEffect(() => {
-    rendered.current = { state, selection };
-  }, [state, selection]);
-  return selection;
+  return useSelection(state, 'value', selector, isEqual);
 }
 
 /**

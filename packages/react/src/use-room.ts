@@ -23,6 +23,7 @@ export interface AnyRoom
   > {
   readonly actions: object;
   readonly node: DoyenNode;
+  readonly presence?: unknown;
 }
 
 /** What {@link useRoom} passes to its join function. Spread it into the options of `joinRoom()`. */
@@ -63,6 +64,8 @@ export interface RoomSnapshot<Room extends AnyRoom> {
    * It also says why a room that shows its saved copy could not be joined, such as `room-full`.
    */
   readonly error: Error | undefined;
+  /** For `presence.update()`. Its changes do not rerender, so read the others with `usePresence()`. */
+  readonly presence: Room['presence'];
   /** The room itself, for `useNow()`, `forget()` and `node`. */
   readonly room: Room;
 }

@@ -2,7 +2,7 @@
 import { MemoryNetwork, memory, type TransportHandler } from '@doyen/core';
 import type { ActionContext } from '@doyen/core/replicated';
 import { memoryStore } from '@doyen/core/store';
-import { type RoomJoinOptions, useNow, useRoom, useRoomProgress } from '@doyen/react';
+import { type RoomJoinOptions, useNow, usePresence, useRoom, useRoomProgress } from '@doyen/react';
 import { joinRoom } from '@doyen/webrtc/room';
 import { act, cleanup, configure, renderHook, waitFor } from '@testing-library/react';
 import { createElement } from 'react';
@@ -294,4 +294,26 @@ test("useNow() follows the room's clock until it unmounts", () => {
   } finally {
     vi.useRealTimers();
   }
+});
+
+test('P1: a moving cursor rerenders only the components that select it', async () => {
+  const join = (options: Pick<RoomJoinOptions, 'cluster'>) =>
+    joinRoom({ ...options, ...settings(), presence: { x: 0 }, initial: {}, actions: {} });
+  const other = await join({ cluster });
+  onTestFinished(() => other.node.leave());
+  const rendered = vi.fn();
+  const count = renderHook(() => {
+    rendered();
+    const room = useRoom(cluster, join);
+    return [room?.status, room?.online.length, usePresence(room, ({ length }) => length)];
+  });
+  const cursors = renderHook(() => usePresence(useRoom(cluster, join)?.room));
+  expect(cursors.result.current).toEqual([]);
+  expectTypeOf(cursors.result.current[0]?.value.x).toEqualTypeOf<number | undefined>();
+  await waitFor(() => expect(count.result.current).toEqual(['connected', 2, 1]));
+  rendered.mockClear();
+  other.presence.update({ x: 5 });
+  const entry = { id: other.node.id, user: other.user, value: { x: 5 } };
+  await waitFor(() => expect(cursors.result.current).toEqual([entry]));
+  expect(rendered).not.toHaveBeenCalled();
 });

@@ -21,6 +21,8 @@ import {
   isWebSocketUrl,
   OBJECT,
   openAsRoom,
+  openPresence,
+  type Presence,
   type Rules,
   roomServer,
   SIGNAL,
@@ -38,16 +40,22 @@ import { broadcastChannel } from '@doyen/core/transport';
 import { checkOptions, type WebRtcOptions } from './options.ts';
 import { WebRtcTransport } from './transport.ts';
 
+export type { Presence, PresenceEntry } from '@doyen/core/internal';
 export type { WebRtcOptions } from './options.ts';
 export type { RtcImplementation } from './rtc.ts';
 
 /** Options for `joinRoom()`: its own, and those of `join()`, `webrtc()` and `replicated()`. */
-export interface RoomOptions<State, A extends Actions<State>>
+export interface RoomOptions<State, A extends Actions<State>, P = object>
   extends Omit<JoinOptions, 'transport'>,
     Partial<WebRtcOptions>,
     ReplicatedOptions<State, A> {
   /** A JSON object or array, used if the room has no state yet. */
   readonly initial: State;
+  /**
+   * This page's first presence, such as `{ name, cursor: null }`, which also gives it its type: a JSON object
+   * of up to 8 KiB. Without it, the page sees the others' presence, and has none until it calls `update()`.
+   */
+  readonly presence?: P;
   /**
    * The URL of a Worker that serves `durableRoom()`, such as `wss://rooms.example`. Its Durable Object runs
    * the actions, saves the state before it confirms a call, and relays for browsers without WebRTC. It receives the `token`, and sees the
@@ -73,7 +81,9 @@ export interface RoomOptions<State, A extends Actions<State>>
 }
 
 /** A `replicated()` state with a node of its own, returned by {@link joinRoom}. */
-export interface Room<State, A = unknown> extends Replicated<State, A> {
+export interface Room<State, A = unknown, P = object> extends Replicated<State, A> {
+  /** Who is here and what they are doing. Its changes do not notify the state's subscribers. */
+  readonly presence: Presence<P>;
   /** Has the room's members, leadership, channels and faults. Call `node.leave()` to leave. */
   readonly node: MeshNode;
   /** Deletes what this device has saved of the room, and leaves. Other devices keep their copies. */
@@ -116,9 +126,11 @@ export interface Room<State, A = unknown> extends Replicated<State, A> {
  * room.subscribe(() => render(room.preview.count));
  * await room.actions.add();
  */
-export async function joinRoom<State extends object, A extends Actions<State>>(
-  options: RoomOptions<State, A>,
-): Promise<Room<State, A>> {
+export async function joinRoom<
+  State extends object,
+  A extends Actions<State>,
+  P extends object = object,
+>(options: RoomOptions<State, A, P>): Promise<Room<State, A, P>> {
   checkRequired(RULES, options, ['initial', 'actions'], 'joinRoom()');
   if (options.signaling === undefined && options.server === undefined)
     throw new TypeError(NO_SERVER);
@@ -133,12 +145,18 @@ export async function joinRoom<State extends object, A extends Actions<State>>(
   const node = isKept ? kept.node : await joinCluster(options, denial.resolve);
   try {
     const state = replicated(node, 'room', initial, pick(options, STATE_RULES));
+    const knownUser = whenCopiesLoaded(state).then(() => state.user);
+    const presence = openPresence(node, options.presence, knownUser);
     await whenShown(state, denial.promise, options);
-    if (isKept) return state as Room<State, A>;
+    if (isKept) return state as Room<State, A, P>;
     if (!isBrowser() && !options.store && options.persist !== false) console.warn(NOT_SAVED);
     OPEN_ROOMS.set(node, { node, identity });
     const forget = state.forget.bind(state);
-    return Object.assign(state, { node, forget: () => forget().finally(() => node.leave()) });
+    return Object.assign(state, {
+      node,
+      presence,
+      forget: () => forget().finally(() => node.leave()),
+    });
   } catch (error) {
     if (!isKept) await node.leave();
     signal?.throwIfAborted();
@@ -271,6 +289,7 @@ const RULES: Rules<AnyOptions> = {
   ...STATE_RULES,
   initial: { expected: 'an object or an array', isMet: (value) => Object(value) === value },
   server: { type: 'string', expected: 'a ws: or wss: URL', isMet: isWebSocketUrl },
+  presence: OBJECT,
   wrapTransport: FUNCTION,
   onProgress: FUNCTION,
   previous: { expected: 'a room', isMet: (value) => Object(value).node !== undefined },

@@ -16,10 +16,12 @@ export const SERVICE_CHANNEL = 'doyen/rpc';
 export const REPLICATION_CHANNEL = 'doyen/replicated';
 /** The channel on which a leader says why it cannot hand a job over. */
 export const JOB_CHANNEL = 'doyen/job';
+/** The channel that carries a room's presence. */
+export const PRESENCE_CHANNEL = 'doyen/presence';
 
 /** Whether a channel belongs to a feature, even on a node that has not added it. */
 export function isReserved(channel: string): boolean {
-  return channel === SERVICE_CHANNEL || channel === REPLICATION_CHANNEL || channel === JOB_CHANNEL;
+  return [SERVICE_CHANNEL, REPLICATION_CHANNEL, JOB_CHANNEL, PRESENCE_CHANNEL].includes(channel);
 }
 
 /** Events of a {@link Channel}. */

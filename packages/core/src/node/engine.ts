@@ -116,6 +116,8 @@ export interface OutgoingMessage {
   readonly data: unknown;
   /** The sender's term, or 0 for an unstamped message. */
   readonly epoch: number;
+  /** Exempts it from redelivery (M14), whose probes would triple the traffic of a slow stream. */
+  readonly isDisposable?: boolean;
 }
 
 /**

@@ -66,6 +66,21 @@ test.concurrent('D1: a deploy in mid-game loses and repeats no call', async (con
     await expect.poll(() => room.value.toSorted(), SOON).toEqual(expected.sort());
 });
 
+test.concurrent('P2: presence passes through the object, also after a deploy, and is not stored', async (context) => {
+  const { expect } = context;
+  const edge = await startEdge(context);
+  const ann = await edge.visit('ann', { presence: { tool: 'lasso' } });
+  const bob = await edge.visit('bob');
+  const seen = (tool: string) => [{ id: 'ann', user: 'ann', value: { tool } }];
+  await expect.poll(() => bob.presence.others, SOON).toEqual(seen('lasso'));
+  await edge.kill();
+  ann.presence.update({ tool: 'eraser' });
+  await edge.deploy();
+  await expect.poll(() => bob.presence.others, SOON).toEqual(seen('eraser'));
+  expect(ann.presence.others).toEqual([]);
+  expect(await edge.ask('stored')).not.toMatch(/lasso|eraser/);
+});
+
 test.concurrent('D21: locked phones neither hold up the last visitor nor make the room provisional', async (context) => {
   const { expect } = context;
   const edge = await startEdge(context);

@@ -12,6 +12,7 @@ import { epochOf, type View } from './view.ts';
 /** `to` is a member's id, or `null` for all other members. */
 export type Outgoing = Omit<Message<'channel'>, 'type' | 'base' | 'sequence'> & {
   to: string | null;
+  isDisposable?: boolean;
 };
 
 /** Returns false if no recipient has a route. */
@@ -26,7 +27,7 @@ export function sendData(view: View, outgoing: Outgoing, redelivery?: Redelivery
     const sequence = (entry.sent.get(channel) ?? base) + 1;
     entry.sent.set(channel, sequence);
     const bytes = encode({ type: 'channel', channel, base, sequence, epoch, data });
-    redelivery?.keep(bytes, entry, route);
+    if (!outgoing.isDisposable) redelivery?.keep(bytes, entry, route);
     sendVia(view, bytes, entry.instance, route, 'data');
     isSent = true;
   }

@@ -1,0 +1,167 @@
+import { expect, it, vi } from 'vitest';
+import { SERVER_ID } from '../../src/base/member.ts';
+import { openPresence } from '../../src/features/presence/presence.ts';
+import { PRESENCE_CHANNEL } from '../../src/node/channel.ts';
+import { simulate } from '../../src/testing/index.ts';
+import { codesOf, leaderOf, range } from '../replicated/story.ts';
+
+type Value = { x: number; note?: unknown };
+
+/** Pages `n1`, `n2` and so on, 20 ms apart. With a server, they have no links to each other. */
+async function room(nodes: number, { hasServer = false, isUsed = true } = {}) {
+  const sim = simulate({ seed: 1, nodes });
+  const { ids } = sim;
+  sim.net.latency([20, 20]);
+  if (hasServer) {
+    for (const a of ids) for (const b of ids) if (a < b) sim.net.cut(a, b);
+    sim.add(SERVER_ID);
+  }
+  const wire = { sent: [] as string[], isLost: false };
+  const on = (id: string) =>
+    openPresence<Value>(sim.node(id), isUsed ? { x: 0 } : undefined, Promise.resolve(`user ${id}`));
+  for (const id of ids) {
+    const { engine } = sim.node(id);
+    const send = engine.send.bind(engine);
+    engine.send = (message) => {
+      wire.sent.push(`${id}>${message.to}`);
+      return wire.isLost ? 'sent' : send(message);
+    };
+    on(id);
+  }
+  await sim.run(8000);
+  const seenBy = (id: string) => on(id).others.map((other) => `${other.id}:${other.value.x}`);
+  const move = async (movers: readonly string[], ms: number) => {
+    wire.sent = [];
+    for (const _ of range(ms / 10)) {
+      for (const id of movers) on(id).update({ x: sim.now });
+      await sim.run(10);
+    }
+  };
+  return { sim, ids, on, wire, seenBy, move };
+}
+
+it('P1: merges fields, and keeps the identity of what has not changed', async () => {
+  const { sim, on } = await room(3);
+  const listener = vi.fn();
+  const unsubscribe = on('n1').subscribe(listener);
+  const [, untouched] = on('n1').others;
+  for (const _ of range(2)) {
+    on('n2').update({ note: ['a'] });
+    await sim.run(3000);
+  }
+  expect(listener).toHaveBeenCalledTimes(2);
+  expect(on('n1').others[0]).toEqual({ id: 'n2', user: 'user n2', value: { x: 0, note: ['a'] } });
+  expect(on('n1').others[1]).toBe(untouched);
+  unsubscribe();
+  sim.leave('n2');
+  await sim.run(2000);
+  expect([on('n1').others, on('n2').others]).toEqual([[untouched], []]);
+  expect(listener).toHaveBeenCalledTimes(2);
+});
+
+it('P1: cursors keep moving during a failover', async () => {
+  const { sim, ids, on, move } = await room(3);
+  const leader = leaderOf(sim, 'n1');
+  const [mover, watcher] = ids.filter((id) => id !== leader) as [string, string];
+  sim.pause(leader);
+  for (const _ of range(80)) {
+    await move([mover], 100);
+    const entry = on(watcher).others.find(({ id }) => id === mover);
+    expect(sim.now - Number(entry?.value.x)).toBeLessThanOrEqual(20 + 60);
+  }
+  expect([mover, watcher]).toContain(leaderOf(sim, watcher));
+});
+
+it.each([6000, 60_000])(
+  'P2: a page that pauses for %i ms leaves, returns and catches up',
+  async (ms) => {
+    const { sim, on, seenBy } = await room(3);
+    sim.pause('n3');
+    on('n1').update({ x: 1 });
+    await sim.run(ms);
+    expect(seenBy('n1')).toEqual(['n2:0']);
+    on('n2').update({ x: 2 });
+    sim.resume('n3');
+    await sim.run(1000);
+    expect([seenBy('n1'), seenBy('n3')]).toEqual([
+      ['n2:2', 'n3:0'],
+      ['n1:1', 'n2:2'],
+    ]);
+  },
+);
+
+it('P2: a lost final value is repaired, reaches a latecomer, and is then left alone', async () => {
+  const { sim, on, wire, seenBy, move } = await room(2);
+  await move(['n1'], 500);
+  wire.isLost = true;
+  on('n1').update({ x: 7 });
+  await sim.run(200);
+  wire.isLost = false;
+  on(sim.add('n3').id);
+  await sim.run(1000);
+  expect([seenBy('n2'), seenBy('n3')]).toEqual([
+    ['n1:7', 'n3:0'],
+    ['n1:7', 'n2:0'],
+  ]);
+  await move([], 10_000);
+  expect(wire.sent).toEqual([]);
+});
+
+it('P2: a room without presence sends nothing', async () => {
+  const { wire, seenBy } = await room(3, { isUsed: false });
+  expect([wire.sent, seenBy('n1')]).toEqual([[], []]);
+});
+
+it('P3: eight pages get 20 updates a second, and one acknowledgment', async () => {
+  const { ids, wire, move } = await room(8);
+  await move(ids, 3000);
+  expect(Math.round(wire.sent.filter((route) => route === 'n1>n8').length / 3)).toBe(21);
+});
+
+it('P3: a server relays at most 500 messages a second', async () => {
+  const { sim, ids, on, wire, move } = await room(12, { hasServer: true });
+  await move(ids, 5000);
+  expect(wire.sent.length / 5).toBeLessThanOrEqual(500);
+  await sim.run(1000);
+  expect(on('n1').others.map(({ value }) => value)).toEqual(range(11).map(() => on('n1').value));
+});
+
+it('P3a: a page that does not acknowledge is sent less and less', async () => {
+  const { wire, move } = await room(2);
+  wire.isLost = true;
+  await move(['n1'], 2000);
+  await move(['n1'], 10_000);
+  expect(wire.sent).toHaveLength(2);
+});
+
+it.each([
+  [{ note: 'x'.repeat(8180) }, { code: 'too-large' }],
+  [{ note: new Date() }, { code: 'invalid-value' }],
+  [{ x: Number.NaN }, { code: 'invalid-value' }],
+  ['text', { name: 'TypeError' }],
+  [[1], { name: 'TypeError' }],
+])('P4: an invalid update throws, and keeps the last value (%#)', async (changes, error) => {
+  const { on } = await room(1);
+  expect(() => on('n1').update(changes as Value)).toThrow(expect.objectContaining(error));
+  expect(on('n1').value).toEqual({ x: 0 });
+});
+
+it('P4: malformed and flooding messages are dropped', async () => {
+  const { sim, on, seenBy } = await room(3);
+  const inject = (text: string) => {
+    const data = new TextEncoder().encode(text);
+    sim.node('n2').engine.send({ channel: PRESENCE_CHANNEL, to: 'n1', data, epoch: 0 });
+  };
+  const message = (value: string, version = 9) =>
+    `{"type":"value","version":${version},"user":"","wantsAck":true,"value":${value}}`;
+  const deep = `{"x":${'['.repeat(3000)}${']'.repeat(3000)}}`;
+  const values = ['{', 'null', '[]', '{"__proto__":{}}', `{"x":"${'x'.repeat(9000)}"}`, deep];
+  for (const value of values) inject(message(value));
+  await sim.run(2000);
+  expect(new Set(codesOf(sim, 'n1', 'violation'))).toEqual(new Set(['P4']));
+  expect(seenBy('n1')).toEqual(['n2:0', 'n3:0']);
+  for (const at of range(1000)) inject(message(`{"x":${at + 1}}`, at + 10));
+  on('n3').update({ x: 3 });
+  await sim.run(100);
+  expect(seenBy('n1')).toEqual(['n2:60', 'n3:3']);
+});
