@@ -11,6 +11,8 @@ interface Recipient {
   /** When an acknowledgment was last requested, and how many requests in a row are unanswered. */
   askedAt: number;
   unanswered: number;
+  /** When the oldest of those was sent. */
+  awaitedSince: number;
 }
 
 /**
@@ -25,6 +27,8 @@ export class Publisher {
   #latest: { version: number; user: string; value: JsonObject } | null = null;
   /** The time up to which earlier messages have used this page's share of the network. */
   #spentUntil = -Infinity;
+  /** The newest request that has been answered. One slow page does not count, because others answer first. */
+  #newestReply = { askedAt: -Infinity, rttMs: 0 };
   #tickedAt = -Infinity;
   #isScheduled = false;
 
@@ -39,7 +43,11 @@ export class Publisher {
 
   onAcknowledged({ instance }: Member, version: number): void {
     const recipient = this.#recipients.get(instance);
-    if (recipient) Object.assign(recipient, { acknowledgedVersion: version, unanswered: 0 });
+    if (!recipient) return;
+    const askedAt = recipient.awaitedSince;
+    if (askedAt > this.#newestReply.askedAt)
+      this.#newestReply = { askedAt, rttMs: this.#engine.host.now() - askedAt };
+    Object.assign(recipient, { acknowledgedVersion: version, unanswered: 0 });
   }
 
   /** A member that returns is sent the value again, without the backoff of its absence. */
@@ -77,10 +85,11 @@ export class Publisher {
       const wantsAck = now >= recipient.askedAt + ackIntervalMs(roundMs, recipient.unanswered);
       const isNews = recipient.sentVersion < latest.version && recipient.unanswered <= 1;
       if (!(wantsAck || isNews) || this.#awaitsLink(page, pages.length)) continue;
+      if (wantsAck && recipient.unanswered === 0) recipient.awaitedSince = now;
       if (wantsAck)
         Object.assign(recipient, { askedAt: now, unanswered: recipient.unanswered + 1 });
       Object.assign(recipient, { sentAt: now, sentVersion: latest.version });
-      this.#spentUntil += costOf(page) * (wantsAck ? 2 : 1);
+      this.#spentUntil += costOf(page) * (wantsAck ? 2 : 1) * slowdown(this.#newestReply.rttMs);
       send(this.#engine, page, { type: 'value', ...latest, wantsAck });
     }
     if (behind.length > 0) this.schedule();
@@ -113,6 +122,11 @@ function costMs({ link }: Member, pageCount: number, bytes: number): number {
   return (1000 / Math.min(SENT_PER_SECOND, share)) * Math.max(1, bytes / 1024);
 }
 
+/** Late replies mean that queues are growing. On crowded Wi-Fi, cursors would push out heartbeats and actions. */
+function slowdown(rttMs: number): number {
+  return Math.min(Math.max(1, (rttMs / CONGESTED_RTT_MS) ** 2), 16);
+}
+
 /** At least four rounds, so that acknowledgments remain a small part of the traffic. */
 function ackIntervalMs(roundMs: number, unanswered: number): number {
   return Math.max(4 * roundMs, 1000 * Math.min(2 ** Math.max(0, unanswered - 1), 8));
@@ -124,9 +138,11 @@ const NEWCOMER: Recipient = {
   acknowledgedVersion: 0,
   askedAt: -Infinity,
   unanswered: 0,
+  awaitedSince: -Infinity,
 };
 const TICK_MS = 50;
 /** Every page then also receives about this many, which a slow phone can. Eight pages get the full rate. */
 const SENT_PER_SECOND = 160;
 const RELAYED_PER_SECOND = 480;
+const CONGESTED_RTT_MS = 300;
 const CROWD = 9;
