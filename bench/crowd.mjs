@@ -25,7 +25,7 @@ const COLUMNS = [
 const LIMIT_MS = 30_000;
 
 /** Time until a whole crowd has acted, beside a bare WebRTC mesh and PeerJS. */
-export async function run({ isSmoke, isSmall }) {
+export async function run({ isSmoke }) {
   await provide(chromiumProgram);
   const url = await startServers();
   const browser = await launchWithoutMdns();
@@ -36,7 +36,7 @@ export async function run({ isSmoke, isSmall }) {
       while (pages.length < size) pages.push(await browser.newPage());
       // A profile's first connection is slower, which would count against the first contender.
       if (!isSmoke) await measure(pages, url, 'PeerJS');
-      report(size, await compare(pages, url, isSmoke || isSmall ? 1 : 3));
+      report(size, await compare(pages, url, isSmoke ? 1 : 3));
     }
   } finally {
     await browser.close();
@@ -46,7 +46,7 @@ export async function run({ isSmoke, isSmall }) {
 }
 
 /** Resolving hundreds of `.local` candidates in one browser would be measured along with the rooms. */
-function launchWithoutMdns() {
+export function launchWithoutMdns() {
   const options = headlessOptions();
   const args = options.args.map((flag) =>
     flag.replace('--disable-features=', '$&WebRtcHideLocalIpsWithMdns,'),
@@ -102,7 +102,7 @@ function report(size, results) {
 }
 
 /** Returns the page's URL, which names the other servers' ports. */
-async function startServers() {
+export async function startServers() {
   const { site, peerServer } = await createServers(new URL('crowd/page.mjs', import.meta.url));
   const servers = [site.listen(0, '127.0.0.1'), peerServer.listen(0, '127.0.0.1'), startRelay()];
   await Promise.all(servers.map((server) => once(server, 'listening')));

@@ -13,7 +13,7 @@ const COLUMNS = ['% of a core', '× a silent mesh', 'sends per member and second
 
 /** Compares an idle room with a full mesh of data channels that carry nothing. */
 export async function run({ isSmoke, isSmall }) {
-  const options = isSmoke ? SMOKE : { ...FULL, ...(isSmall && { runs: 1 }) };
+  const options = isSmoke ? SMOKE : { ...FULL, ...(isSmall && { windowMs: 10_000 }) };
   const site = await openSite();
   const signaling = createSignalingServer({ origins: [new URL(site.url('idle-room')).origin] });
   const { port } = await signaling.listen({ port: 0 });

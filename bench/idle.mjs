@@ -17,7 +17,7 @@ const SMOKE = { runs: 1, tabCount: 2, settleMs: 0, windowMs: 200 };
 
 /** Measures what tabs cost while nothing happens. */
 export async function run({ isSmoke, isSmall }) {
-  const options = isSmoke ? SMOKE : { ...FULL, ...(isSmall && { runs: 1 }) };
+  const options = isSmoke ? SMOKE : { ...FULL, ...(isSmall && { windowMs: 10_000 }) };
   const site = await openSite();
   const signaling = createSignalingServer({ origins: [new URL(site.url('idle')).origin] });
   const { port } = await signaling.listen({ port: 0 });
