@@ -16,6 +16,7 @@ const PARTS = [
   'connect',
   'crowd',
   'server',
+  'presence',
   'networks',
   'tabs',
   'takeover',

@@ -331,7 +331,7 @@ export const SUITES = [
   {
     name: 'bench',
     description: 'a smoke run of each benchmark (connect and networks only as root)',
-    seconds: 205,
+    seconds: 220,
     isRealTime: true,
     programs: [
       chromium,

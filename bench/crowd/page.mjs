@@ -1,11 +1,13 @@
 // Each contender resolves once the host has confirmed this page's seat. The host has seat 0.
 import { joinRoom } from '@doyen/webrtc/room';
 import { Peer } from 'peerjs';
+import { barePresence, moveCursor } from './cursor.mjs';
 
 const HOST = 0;
 const { peerPort, relayPort } = Object.fromEntries(new URLSearchParams(location.search));
 const contenders = { 'joinRoom()': enterRoom, 'bare mesh': enterMesh, PeerJS: enterPeerJs };
 const sentAt = [];
+let openPresence;
 
 const { send } = RTCDataChannel.prototype;
 RTCDataChannel.prototype.send = function (data) {
@@ -20,6 +22,10 @@ globalThis.bench = {
       setTimeout(resolve, limitMs, Infinity);
       contenders[name](options).then(() => resolve(Date.now()), reject);
     }),
+  async move(ms) {
+    const before = sentAt.length;
+    return { delays: await moveCursor(openPresence(), ms), sent: sentAt.length - before };
+  },
   countSentBy: (time) => sentAt.filter((at) => at <= time).length,
 };
 
@@ -35,6 +41,7 @@ async function enterRoom({ seat, secret }) {
       },
     },
   });
+  openPresence = () => room.presence;
   await room.actions.buy(seat);
   // A guest that has hosted a room of its own is not done until the two have merged.
   while (!(room.value.sold[HOST] && room.value.sold[seat]))
@@ -47,11 +54,15 @@ function enterMesh({ seat, secret }) {
   const post = (to, signal) => socket.send(JSON.stringify({ to, ...signal }));
   const connections = [];
   const channels = [];
+  openPresence = () => barePresence(channels);
   const connect = (other) => {
     const connection = new RTCPeerConnection();
     connection.onicecandidate = ({ candidate }) => candidate && post(other, { candidate });
     const channel = connection.createDataChannel('', { negotiated: true, id: 0 });
-    channel.onopen = () => (other === HOST ? channel.send(seat) : channels.push(channel));
+    channel.onopen = () => {
+      channels.push(channel);
+      if (other === HOST) channel.send(seat);
+    };
     channel.onmessage = ({ data }) => {
       if (seat === HOST) for (const each of channels) each.send(data);
       else if (Number(data) === seat) resolve();

@@ -11,6 +11,7 @@ export async function visitRoom(server, cluster, user) {
   const room = await joinRoom({ ...seats, ...identity, cluster, server, WebSocket });
   const visitor = {
     suspicions: 0,
+    presence: room.presence,
     isSettled: (size) => room.status === 'connected' && room.online.length === size,
     buy: (seat) => room.actions.buy(seat),
     leave: () => room.node.leave(),
