@@ -156,7 +156,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R6: a wiped voter keeps its identity',
     profile: 'quorum-wipe',
     seed: 3,
-    edits: [[DRIVER, 'createVoter: () => `', 'createVoter: () => this.#node.id ?? `']],
+    edits: [[DRIVER, 'SERVER_ID : `', 'SERVER_ID : this.#node.id ?? `']],
   },
   {
     name: 'R6: recovery counts the voters of the election',
@@ -425,8 +425,8 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       [
         DRIVER,
-        'void Promise.resolve(this.#savedCopies?.save({ ...saved, skewMs: this.#skewMs })).then(',
-        'void this.#savedCopies?.save({ ...saved, skewMs: this.#skewMs }); void Promise.resolve().then(',
+        'void Promise.resolve(this.#savedCopies?.save(copy, this.#mode)).then(',
+        'void this.#savedCopies?.save(copy, this.#mode); void Promise.resolve().then(',
       ],
     ],
   },
