@@ -6,12 +6,13 @@ export type Message =
   | { type: 'value'; version: number; user: string; value: JsonObject; wantsAck: boolean }
   | { type: 'ack'; version: number };
 
-export const encode = (message: Message): Uint8Array => encoder.encode(JSON.stringify(message));
+export const encode = (message: Message): Uint8Array =>
+  new TextEncoder().encode(JSON.stringify(message));
 
 /** @throws if the bytes are not a valid message. */
 export function decode(bytes: Uint8Array): Message {
   if (bytes.length > 2 * MAX_PRESENCE_BYTES) throw new RangeError('it is too large');
-  const message = v.parse(schema, JSON.parse(decoder.decode(bytes)));
+  const message = v.parse(schema, JSON.parse(new TextDecoder().decode(bytes)));
   return message.type === 'ack' ? message : { ...message, value: toValue(message.value, 'decode') };
 }
 
@@ -22,8 +23,6 @@ export function toValue(value: unknown, operation: string): JsonObject {
   throw new TypeError(`${operation}: presence must be an object, such as { cursor: null }.`);
 }
 
-const encoder = /* @__PURE__ */ new TextEncoder();
-const decoder = /* @__PURE__ */ new TextDecoder();
 const version = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
 const schema = v.variant('type', [
   v.object({
