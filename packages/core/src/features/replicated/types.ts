@@ -59,6 +59,11 @@ export interface ActionContext {
    */
   readonly now: number;
   /**
+   * Like `Math.random()`, but returns the same sequence in the preview, on the host and in every replay of
+   * this call or timer. It is seeded from `id`, so members can predict it. Needs no `this`.
+   */
+  random(): number;
+  /**
    * Schedules an action. The timer is committed with this action and survives failover.
    *
    * @param delayMs - The minimum delay on the state's clock.

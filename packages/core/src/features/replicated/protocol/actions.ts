@@ -7,7 +7,7 @@ import type { ActionContext } from '../types.ts';
 import { type Edit, edit, maxSizeOf, seal } from '../value/draft.ts';
 import { NO_CHANGE } from '../value/fingerprint.ts';
 import { runGuarded } from '../value/guard.ts';
-import { shortHash } from '../value/hash.ts';
+import { seededRandom, shortHash } from '../value/hash.ts';
 import { type Json, mutableCopy, sizeOf, toJson } from '../value/json.ts';
 import type { Definition } from './definition.ts';
 import { createInvocation, stateLimits, toStateValue } from './definition.ts';
@@ -61,6 +61,7 @@ export function runAction(
       ...origin,
       from: mutableCopy(origin.from) as Caller,
       now: snapshot.time,
+      random: seededRandom(origin.id),
       after: schedule.after,
       cancel: schedule.cancel,
     };
