@@ -18,6 +18,7 @@ import {
 } from '../../base/validation.ts';
 import { type Listener, type ListenerOptions, TypedEventTarget } from '../../node/event.ts';
 import type { DoyenNode } from '../../node/node.ts';
+import { Mistakes } from './mistakes.ts';
 import { SavedView } from './protocol/client/saved-view.ts';
 import { createInvocation, type Definition, toStateValue } from './protocol/definition.ts';
 import { RollbackQueue } from './rollbacks.ts';
@@ -123,6 +124,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   readonly actions = Object.create(null) as BoundActions<A>;
   readonly #driver: ReplicaDriver;
   readonly #rollbacks: RollbackQueue;
+  readonly #mistakes: Mistakes;
   /** The initial value and the version of the current code. */
   #initial: VersionedValue = NO_VALUE;
   /** What subscribers were last told. */
@@ -134,6 +136,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     super();
     this.#driver = driver;
     this.#rollbacks = new RollbackQueue(this, driver.name, driver.clock);
+    this.#mistakes = new Mistakes(driver.name);
     driver.listener = {
       onUpdate: () => this.#onUpdate(),
       onRollback: (rollback) => this.#rollbacks.push(rollback),
@@ -307,6 +310,8 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
       this.#initial = { value, version };
       this.#driver.loop.schedule();
     }
+    this.#mistakes.define(definition);
+    this.#checkFields();
     this.#resolveIfReady();
     const actions = this.actions as Record<string, unknown>;
     for (const name of Object.keys(definition.actions))
@@ -329,10 +334,14 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
         signal?.removeEventListener('abort', onAbort);
         settle(outcome);
       };
+      const changeCount = this.#mistakes.countChanges(this.value);
       const abandon = driver.replica.client.submit(createInvocation(driver.name, name, input), {
         timeoutMs: timeoutMs ?? DEFAULT_TIMEOUT_MS,
         isExtensible: timeoutMs === undefined,
-        resolve: cleanUpAnd(resolve),
+        resolve: cleanUpAnd((result) => {
+          resolve(result);
+          this.#mistakes.checkResult(name, result, this.value, changeCount);
+        }),
         reject: cleanUpAnd(reject),
       });
       signal?.addEventListener('abort', onAbort);
@@ -348,6 +357,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
 
   /** `preview` is computed on demand, so the calls that it depends on stand in for it. */
   #onUpdate(): void {
+    this.#checkFields();
     this.#resolveIfReady();
     const { value, pending, status, progress, online, unreachable, isReady, isOutdated } = this;
     const { counters, replica } = this.#driver;
@@ -369,6 +379,12 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     this.#announced = current;
     const isFirst = previous.length === 0 && !isReady && pending === 0 && !replica.shownCopy;
     if (!isFirst && !equalFlat(previous, current)) this.dispatchEvent(new Event('change'));
+  }
+
+  #checkFields(): void {
+    const { client, shownCopy } = this.#driver.replica;
+    const shown = this.isReady ? client.published : shownCopy?.snapshot;
+    if (shown) this.#mistakes.checkFields(shown, this.isReady);
   }
 
   #resolveIfReady(): void {

@@ -111,8 +111,8 @@ export interface ReplicatedOptions<State, A extends Actions<State>> {
   readonly version?: number;
   /**
    * Synchronously converts a copy of an older state to this version. If it throws, the state is
-   * unchanged. Without it, the value carries over as it is. `joinRoom()` also calls it to show a saved
-   * copy, so it must have no side effects.
+   * unchanged. `joinRoom()` also calls it to show a saved copy, so it must have no side effects.
+   * @defaultValue adds the top-level fields of the initial value that the state lacks, unless it is an array
    */
   // biome-ignore lint/suspicious/noExplicitAny: only the application knows its earlier shapes.
   readonly migrate?: (previous: any, previousVersion: number) => NoInfer<State>;

@@ -10,7 +10,7 @@ import { runGuarded } from '../value/guard.ts';
 import { seededRandom, shortHash } from '../value/hash.ts';
 import { type Json, mutableCopy, sizeOf, toJson } from '../value/json.ts';
 import type { Definition } from './definition.ts';
-import { createInvocation, stateLimits, toStateValue } from './definition.ts';
+import { createInvocation, missingFields, stateLimits, toStateValue } from './definition.ts';
 import {
   type Caller,
   type Invocation,
@@ -193,10 +193,15 @@ function advanceIndex<S extends OpenSnapshot>(snapshot: S): S {
  * @throws DoyenError `migration-failed`.
  */
 export function migrate(snapshot: Snapshot, definition: Definition): Snapshot {
-  const { name, version } = definition;
-  if (snapshot.version === version || !definition.migrate) return { ...snapshot, version };
+  const { name, version, initialValue } = definition;
+  const isNeeded =
+    snapshot.version !== version &&
+    (definition.migrate || missingFields(snapshot.value, initialValue).length > 0);
+  if (!isNeeded) return { ...snapshot, version };
   try {
-    const migrated = definition.migrate(mutableCopy(snapshot.value), snapshot.version);
+    const migrated = definition.migrate
+      ? definition.migrate(mutableCopy(snapshot.value), snapshot.version)
+      : { ...(initialValue as object), ...(snapshot.value as object) };
     rejectPromise(migrated, 'migrate()');
     const value = toStateValue(migrated, 'migrate()');
     checkTotalSize(value, snapshot.timers, 'migrate()');

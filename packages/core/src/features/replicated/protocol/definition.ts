@@ -2,7 +2,7 @@ import { DoyenError } from '../../../base/error.ts';
 import type { Member } from '../../../base/member.ts';
 import { formatValue } from '../../../base/validation.ts';
 import type { Actions } from '../types.ts';
-import { type Json, type JsonLimits, toJson } from '../value/json.ts';
+import { isObject, type Json, type JsonLimits, toJson } from '../value/json.ts';
 import type { Ballot } from './ballot.ts';
 import { EMPTY_CALLER_TABLE } from './callers.ts';
 import { EMPTY_LOG } from './log.ts';
@@ -49,6 +49,12 @@ export function initialSnapshot(definition: Definition, ballot: Ballot, time: nu
     timers: [],
     log: EMPTY_LOG,
   };
+}
+
+/** The top-level fields of the initial value that a state lacks. Arrays have no fields. */
+export function missingFields(value: Json, initialValue: Json): string[] {
+  if (!isObject(value) || !isObject(initialValue)) return [];
+  return Object.keys(initialValue).filter((field) => !Object.hasOwn(value, field));
 }
 
 export function toStateValue(value: unknown, operation: string): Json {
