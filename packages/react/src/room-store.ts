@@ -137,6 +137,7 @@ const OBSERVED = [
   'pending',
   'status',
   'isReady',
+  'isOutdated',
   'progress',
   'user',
   'online',

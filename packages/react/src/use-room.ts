@@ -14,6 +14,7 @@ export interface AnyRoom
     | 'pending'
     | 'status'
     | 'isReady'
+    | 'isOutdated'
     | 'ready'
     | 'progress'
     | 'user'
@@ -48,6 +49,8 @@ export interface RoomSnapshot<Room extends AnyRoom> {
   readonly status: Room['status'];
   /** `false` while `value` is a saved copy, which can be stale. Effects that act on `value` should wait for it. */
   readonly isReady: boolean;
+  /** Whether a newer `version` has migrated the state. Ask the user to reload. */
+  readonly isOutdated: boolean;
   /** Below 1 while a large change is arriving. For the first download, see {@link useRoomProgress}. */
   readonly progress: number;
   readonly user: string;

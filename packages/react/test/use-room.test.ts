@@ -317,3 +317,11 @@ test('P1: a moving cursor rerenders only the components that select it', async (
   await waitFor(() => expect(cursors.result.current).toEqual([entry]));
   expect(rendered).not.toHaveBeenCalled();
 });
+
+test('reports that a newer version has migrated the room', async () => {
+  const { latest } = await mount();
+  expect(latest().isOutdated).toBe(false);
+  const newer = await joinRoom({ ...settings(), cluster, initial: {}, actions: {}, version: 1 });
+  onTestFinished(() => newer.node.leave());
+  await waitFor(() => expect(latest().isOutdated).toBe(true));
+});
