@@ -24,6 +24,7 @@ import {
   openPresence,
   type Presence,
   type Rules,
+  roomDouble,
   roomServer,
   SIGNAL,
   shortHash,
@@ -149,7 +150,8 @@ export async function joinRoom<
     const presence = openPresence(node, options.presence, knownUser);
     await whenShown(state, denial.promise, options);
     if (isKept) return state as Room<State, A, P>;
-    if (!isBrowser() && !options.store && options.persist !== false) console.warn(NOT_SAVED);
+    const canSave = isBrowser() || options.store;
+    if (!canSave && options.persist !== false && !roomDouble.current) console.warn(NOT_SAVED);
     OPEN_ROOMS.set(node, { node, identity });
     const forget = state.forget.bind(state);
     return Object.assign(state, {
@@ -174,7 +176,7 @@ async function whenShown(
   signal?.throwIfAborted();
   const hasCopy = openAsRoom(state, {
     isPublic: secret === undefined,
-    hasServer: server !== undefined,
+    hasServer: server !== undefined && !roomDouble.current,
   });
   const shown = withResolvers<void>();
   let reported = state.progress;
@@ -211,17 +213,21 @@ function joinCluster<State, A extends Actions<State>>(
       direct?.deny();
     },
   };
-  const transport = combine(
-    // A process has no other tabs, and `broadcastChannel()` would advise it to use HTTPS to get Web Locks.
-    ...(isBrowser() ? [tabsOf(user)] : []),
-    // Before WebRTC, so that the object counts as the room's first member (R24a).
-    ...(server === undefined ? [] : [roomServer({ ...network, ...access, server, user })]),
-    ...(direct ? [direct] : []),
-  );
-  return join({
+  const double = roomDouble.current;
+  const transport =
+    double?.transport(options.secret) ??
+    combine(
+      // A process has no other tabs, and `broadcastChannel()` would advise it to use HTTPS to get Web Locks.
+      ...(isBrowser() ? [tabsOf(user)] : []),
+      // Before WebRTC, so that the object counts as the room's first member (R24a).
+      ...(server === undefined ? [] : [roomServer({ ...network, ...access, server, user })]),
+      ...(direct ? [direct] : []),
+    );
+  const joinOptions = {
     ...pick(options, JOIN_RULES),
     transport: options.wrapTransport ? options.wrapTransport(transport) : transport,
-  });
+  };
+  return double ? double.join(joinOptions) : join(joinOptions);
 }
 
 /**

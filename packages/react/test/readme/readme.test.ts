@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { configure } from '@testing-library/react';
 import { expect, test } from 'vitest';
+import './likes-test.tsx';
 import './price-test.tsx';
 
 configure({ asyncUtilTimeout: 10_000 });

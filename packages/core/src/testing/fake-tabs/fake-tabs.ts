@@ -1,9 +1,11 @@
 import { checkValue, FUNCTION, formatValue } from '../../base/validation.ts';
+import { roomDouble } from '../../engines/mesh/room-double.ts';
 import { testDouble } from '../../engines/tabs/join.ts';
 import type { Definition } from '../../features/shared/definition.ts';
 import { registry } from '../../features/shared/registry.ts';
 import type { Resource } from '../../features/shared/resource.ts';
 import { FakeBrowser, FakePage } from './fake-browser.ts';
+import { FakeRooms } from './fake-rooms.ts';
 import type { FakeTab, FakeTabs } from './types.ts';
 
 /** Undoes the latest `fakeTabs()`. */
@@ -12,6 +14,9 @@ let uninstall: (() => void) | undefined;
 /**
  * Runs `shared()`, `join()` from `@doyen/core/tabs` and the React hooks in an in-memory browser, for
  * tests in jsdom or Node.js. It also applies to modules that have already been imported.
+ *
+ * Each `joinRoom()` joins as another device, in memory. It contacts neither `signaling` nor `server`, so a
+ * member hosts, and the state lasts until the last one leaves.
  *
  * Calling it again closes the previous browser, so tests in one file cannot use it concurrently.
  *
@@ -28,7 +33,10 @@ export function fakeTabs(): FakeTabs {
   uninstall?.();
   const browser = new FakeBrowser();
   const page = new FakePage(browser);
+  const rooms = new FakeRooms();
   const cleanups = [
+    override(roomDouble, { current: rooms }),
+    () => rooms.close(),
     override(testDouble, { join: page.join }),
     () => {
       page.close();

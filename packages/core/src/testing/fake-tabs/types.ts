@@ -17,7 +17,7 @@ export interface FakeTabs {
     factory: NoInfer<SharedFactory<Api, Value, Event>>,
   ) => void;
   /**
-   * Delivers the messages in transit, closes every tab, removes the stubs and resets every resource
+   * Delivers the messages in transit, closes every tab and room, removes the stubs and resets every resource
    * to `initial`. Calls that are still running reject.
    */
   readonly close: () => Promise<void>;

@@ -1,0 +1,64 @@
+// @vitest-environment jsdom
+import { fakeTabs } from '@doyen/core/testing';
+import { usePresence, useRoom } from '@doyen/react';
+import { createSecret } from '@doyen/webrtc';
+import { joinRoom } from '@doyen/webrtc/room';
+import { cleanup, configure, renderHook, waitFor } from '@testing-library/react';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+
+configure({ asyncUtilTimeout: 10_000, reactStrictMode: true });
+beforeEach(() => fakeTabs().close);
+afterEach(() => {
+  cleanup();
+  vi.useRealTimers();
+  vi.restoreAllMocks();
+});
+
+describe.each([{ signaling: 'ws://127.0.0.1:9/v1' }, { server: 'ws://127.0.0.1:9' }])(
+  '%o',
+  (url) => {
+    const join = (options = {}) =>
+      joinRoom({
+        cluster: 'counter',
+        ...options,
+        ...url,
+        presence: { x: 0 },
+        initial: { count: 0 },
+        actions: { add: (draft) => ++draft.count },
+      });
+
+    test.each([1, 2])('test %i gets a new room with presence and failover', async () => {
+      const spies = [vi.spyOn(console, 'warn'), vi.spyOn(globalThis, 'WebSocket')];
+      const { result } = renderHook(() => {
+        const counter = useRoom('counter', join);
+        return { counter, others: usePresence(counter?.room) };
+      });
+      const bob = await join();
+      await bob.actions.add();
+      bob.presence.update({ x: 1 });
+      await waitFor(() =>
+        expect(result.current).toMatchObject({
+          counter: { value: { count: 1 }, status: 'connected', online: { length: 2 } },
+          others: [{ user: bob.user, value: { x: 1 } }],
+        }),
+      );
+      await bob.node.leave();
+      expect(await result.current.counter?.actions.add()).toBe(2);
+      for (const spy of spies) expect(spy).not.toHaveBeenCalled();
+    });
+
+    test('separates secrets, and leaves when the next test starts', async () => {
+      const room = await join({ secret: createSecret() });
+      await room.actions.add();
+      expect((await join({ secret: createSecret() })).value.count).toBe(0);
+      await fakeTabs().close();
+      await waitFor(() => expect(room.node.state).toBe('left'));
+    });
+
+    test('joins and calls under fake timers', async () => {
+      vi.useFakeTimers();
+      await (await join()).actions.add();
+      expect(await (await join()).actions.add()).toBe(2);
+    });
+  },
+);
