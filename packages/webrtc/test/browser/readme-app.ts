@@ -8,4 +8,10 @@ async function checkMail(): Promise<void> {
 }
 
 console.log = (line: unknown) => void app.work.push(line);
-Object.assign(globalThis, { app, checkMail, render: (value: unknown) => app.rendered.push(value) });
+Object.assign(globalThis, {
+  app,
+  checkMail,
+  button: document.createElement('button'),
+  alert: (notice: unknown) => app.work.push(String(notice)),
+  render: (value: unknown) => app.rendered.push(value),
+});

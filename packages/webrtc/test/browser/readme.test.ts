@@ -78,18 +78,31 @@ test("the README's room is private to its link, and keeps its seat through a clo
   onTestFinished(() => site.close());
   const browser = await ChromiumFixture.launch(site.origin, 'app');
   onTestFinished(() => browser.close());
-  const content = `${await bundle(readme('joinRoom('))}\nconsole.log('bought');`;
+  const content = `${await bundle(readme('joinRoom('))}
+    const purchase = button.onclick();
+    await null;
+    app.immediate = app.rendered.at(-1);
+    await purchase;
+    if (app.work.length === 0) console.log('bought');
+    app.room = room;`;
   const rendered = (device: Page) => device.evaluate('app.rendered.at(-1)');
   const host = await browser.openDevice();
   await host.addScriptTag({ content, type: 'module' });
   await expect.poll(() => workOn(host), EVENTUALLY).toEqual(['bought']);
   const seats = await rendered(host);
   expect(seats).toEqual({ sold: { A1: expect.any(String) } });
+  expect(await host.evaluate('app.immediate')).toEqual(seats);
+  for (const rollback of ['{ calls: [{}, {}] }', '{ calls: [], isTruncated: true }'])
+    await host.evaluate(
+      `app.room.dispatchEvent(Object.assign(new Event('rollback'), ${rollback}))`,
+    );
+  const notice = expect.stringContaining('Check your seats');
+  expect(await workOn(host)).toEqual(['bought', notice, notice]);
 
   const expectTaken = async (device: Page) => {
     await device.addScriptTag({ content, type: 'module' });
-    await expect.poll(() => browser.pageErrors, EVENTUALLY).toEqual(['Seat taken']);
-    browser.pageErrors.length = 0;
+    await expect.poll(() => workOn(device), EVENTUALLY).toEqual(['Error: Seat taken']);
+    expect(browser.pageErrors).toEqual([]);
     expect(await rendered(device)).toEqual(seats);
   };
   const invitation = host.url();

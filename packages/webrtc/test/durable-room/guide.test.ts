@@ -51,7 +51,7 @@ async function open(
   }
   const join: typeof joinRoom = (options) =>
     joinRoom({ ...options, WebSocket: PageSocket, persist: false });
-  const scope = { ...globals, createSecret, joinRoom: join };
+  const scope = { ...globals, joinRoom: join };
   const page = (CINEMA + readSnippet(GUIDE, marker)).replace(/^import .*|^export /gm, '');
   const { code } = await transform(page, { loader: 'ts' });
   const run = new Function(
@@ -66,17 +66,15 @@ async function open(
 test("D4: the guide's private room needs no login server", async () => {
   const site = { port: await serve(WORKER), origin: 'http://localhost:5173' };
   const notify = vi.fn();
-  const visit = (location: { hash: string }) => {
-    const replaceState = (_: null, __: string, hash: string) => Object.assign(location, { hash });
-    return open('location.hash', site, { notify, location, history: { replaceState } });
-  };
-  const link = { hash: '' };
+  const visit = (secret: string) =>
+    open('secretFromUrl()', site, { notify, secretFromUrl: () => secret });
+  const link = createSecret();
   const first = await visit(link);
   await first.buy('A1');
   expect(notify.mock.calls).toEqual([['A1 is yours.']]);
   await first.node.leave();
   await expect((await visit(link)).actions.buy('A1')).rejects.toThrow('Seat taken');
-  expect((await visit({ hash: '' })).value).toEqual({ sold: {} });
+  expect((await visit(createSecret())).value).toEqual({ sold: {} });
 });
 
 test("D3c: the guide's login names the buyer, and asks the app about the room", async () => {

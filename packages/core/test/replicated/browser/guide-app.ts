@@ -1,4 +1,5 @@
 import { joinRoom } from '../../../../webrtc/src/join-room.ts';
+import { secretFromUrl } from '../../../../webrtc/src/secret-from-url.ts';
 import * as tabs from '../../../src/engines/tabs/index.ts';
 import * as replicated from '../../../src/features/replicated/index.ts';
 
@@ -17,6 +18,7 @@ const show = (value: unknown) => void output.push(value);
 Object.assign(globalThis, {
   app: { output, joinTabs: tabs.join },
   joinRoom,
+  secretFromUrl,
   replicated: replicated.replicated,
   render: show,
   alert: (error: unknown) => show(String(error)),
