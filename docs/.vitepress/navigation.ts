@@ -51,6 +51,7 @@ export const sidebar: DefaultTheme.Sidebar = {
     }),
     group('Build a room', 'guide', {
       coordinator: 'Multiplayer coordinator',
+      game: 'A turn-based game',
       yjs: 'Yjs',
       signaling: 'Deploy rooms and devices',
     }),
