@@ -22,7 +22,10 @@ export function App({ cluster, ...settings }: PokerOptions) {
       </section>
       <div className="side">
         <Stories {...poker} />
-        <Controls node={poker.room.node} />
+        <Controls
+          node={poker.room.node}
+          hint="Add a player and start a round first. The votes, stories and timer survive all three."
+        />
       </div>
     </>
   );

@@ -1,10 +1,10 @@
 // The buttons that break things. An application needs none of this.
 import type { DoyenNode } from '@doyen/core';
 import { useLeader } from '@doyen/react';
-import { useEffect, useState } from 'react';
+import { type ReactNode, useEffect, useState } from 'react';
 import { network } from '../seats/offline-switch.ts';
 
-export function Controls({ node }: { node: DoyenNode }) {
+export function Controls({ node, hint }: { node: DoyenNode; hint: string }) {
   const host = useLeader(node);
   const [isOffline, setOffline] = useState(network.isOffline);
   useEffect(() => obey(node), [node]);
@@ -49,10 +49,25 @@ export function Controls({ node }: { node: DoyenNode }) {
       </p>
       <p className="quiet">
         {isOffline
-          ? 'This tab is offline. Keep playing: it carries on alone within about 20 seconds, and its changes merge when it returns.'
-          : 'Add a player and start a round first. The votes, stories and timer survive all three.'}
+          ? 'This tab is offline. Keep going: it carries on alone within about 20 seconds, and its changes merge when it returns.'
+          : hint}
       </p>
     </section>
+  );
+}
+
+/** Renders its children, or a link to rejoin if this tab was closed as the host. */
+export function UnlessClosed({ children }: { children: ReactNode }) {
+  const url = new URL(location.href);
+  if (!url.searchParams.has('closed')) return children;
+  url.searchParams.delete('closed');
+  return (
+    <p className="card notice">
+      This host has closed, and the room continues without it.
+      <a className="button primary" href={url.href}>
+        Rejoin
+      </a>
+    </p>
   );
 }
 

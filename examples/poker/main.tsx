@@ -3,6 +3,7 @@ import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { withOfflineSwitch } from '../seats/offline-switch.ts';
 import { App } from './app.tsx';
+import { UnlessClosed } from './controls.tsx';
 import './poker.css';
 
 /**
@@ -10,22 +11,12 @@ import './poker.css';
  * separate saved copy, which the same URL finds again.
  */
 export function mount(element: Element, room: { cluster: string; signaling: string }): void {
-  const url = new URL(location.href);
-  const user = url.searchParams.get('player');
-  const isClosed = url.searchParams.has('closed');
-  url.searchParams.delete('closed');
+  const user = new URLSearchParams(location.search).get('player');
   createRoot(element).render(
     <StrictMode>
-      {isClosed ? (
-        <p className="card notice">
-          This host has closed, and the room continues without it.
-          <a className="button primary" href={url.href}>
-            Rejoin
-          </a>
-        </p>
-      ) : (
+      <UnlessClosed>
         <App {...room} {...(user && { user })} wrapTransport={withOfflineSwitch} />
-      )}
+      </UnlessClosed>
     </StrictMode>,
   );
 }
