@@ -16,7 +16,11 @@ export default defineConfig(({ command }) => ({
   build: {
     target: 'es2022',
     rolldownOptions: {
-      input: ['index.html', 'editor.html', 'database.html', 'poker.html'].map((page) => here(page)),
+      // React Flow's "use client" means nothing without server rendering.
+      checks: { moduleLevelDirective: false },
+      input: ['index.html', 'editor.html', 'database.html', 'poker.html', 'board.html'].map(
+        (page) => here(page),
+      ),
     },
   },
 }));

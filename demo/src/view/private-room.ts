@@ -26,7 +26,7 @@ export async function showRoomLink(): Promise<void> {
 }
 
 /** Returns the page URL, replacing localhost with an address that other devices can reach. */
-async function linkForOthers(): Promise<string> {
+export async function linkForOthers(): Promise<string> {
   const link = new URL(location.href);
   if (['localhost', '127.0.0.1', '[::1]'].includes(link.hostname)) {
     const response = await fetch('/network');

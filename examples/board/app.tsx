@@ -1,0 +1,81 @@
+import { useRoom } from '@doyen/react';
+import { ReactFlowProvider } from '@xyflow/react';
+import { useRef, useState } from 'react';
+import { Controls } from '../poker/controls.tsx';
+import { joinBoard } from './board.ts';
+import { Canvas } from './canvas.tsx';
+import type { Options } from './model.ts';
+import { People } from './people.tsx';
+import type { Board } from './use-flow.ts';
+
+export type AppProps = Omit<Options, 'cluster'> & { name: string; invitation: string };
+
+export function App({ name, invitation, ...settings }: AppProps) {
+  const board = useRoom('board', (options) => joinBoard({ ...settings, ...options }, name));
+  if (!board)
+    return (
+      <p className="card notice" role="status">
+        Joining the board…
+      </p>
+    );
+  return (
+    <>
+      <section className="card sheet" aria-label="Shared board">
+        <header>
+          <People board={board} />
+          <Status {...board} />
+        </header>
+        <p className="error" role="alert">
+          {board.error?.message}
+        </p>
+        <ReactFlowProvider>
+          <Canvas board={board} />
+        </ReactFlowProvider>
+      </section>
+      <Invitation link={invitation} />
+      <Controls node={board.room.node} hint="Add a person first. The board survives all three." />
+    </>
+  );
+}
+
+const STATUSES = {
+  connecting: 'Reconnecting…',
+  connected: 'Connected',
+  provisional: 'Working apart',
+};
+
+function Status({ status, pending, preview }: Board) {
+  return (
+    <p className="quiet">
+      {count(preview.cards, 'card')}, {count(preview.edges, 'arrow')} ·{' '}
+      {pending > 0 ? 'Saving…' : 'Saved'} · <span role="status">{STATUSES[status]}</span>
+    </p>
+  );
+}
+
+function count(items: object, noun: string): string {
+  const { length } = Object.keys(items);
+  return `${length} ${noun}${length === 1 ? '' : 's'}`;
+}
+
+function Invitation({ link }: { link: string }) {
+  const input = useRef<HTMLInputElement>(null);
+  const [isCopied, setCopied] = useState(false);
+  const copy = () => {
+    input.current?.select();
+    // `navigator.clipboard` is unavailable on plain HTTP, which other devices use.
+    setCopied(document.execCommand('copy'));
+  };
+  return (
+    <section className="card invite" aria-labelledby="invite-title">
+      <h2 id="invite-title">Invite someone</h2>
+      <p>
+        <input ref={input} aria-label="Invitation link" readOnly value={link} />
+        <button type="button" className="button small" onClick={copy}>
+          {isCopied ? 'Copied' : 'Copy'}
+        </button>
+      </p>
+      <p className="quiet">Anyone with this link can edit. No server stores the board.</p>
+    </section>
+  );
+}

@@ -1,0 +1,57 @@
+import { Background, Controls, MarkerType, Panel, ReactFlow, useReactFlow } from '@xyflow/react';
+import { useRef } from 'react';
+import { Card } from './card.tsx';
+import { Cursors } from './people.tsx';
+import { type Board, useFlow } from './use-flow.ts';
+
+const SETTINGS = {
+  nodeTypes: { card: Card },
+  defaultEdgeOptions: { markerEnd: { type: MarkerType.ArrowClosed } },
+  defaultMarkerColor: '#8b8b95',
+  deleteKeyCode: ['Backspace', 'Delete'],
+  connectionRadius: 50,
+  zoomOnDoubleClick: false,
+  minZoom: 0.25,
+  fitView: true,
+  fitViewOptions: { minZoom: 0.65, maxZoom: 1 },
+};
+
+export function Canvas({ board }: { board: Board }) {
+  const flow = useFlow(board);
+  const { screenToFlowPosition } = useReactFlow();
+  const frame = useRef<HTMLDivElement>(null);
+  const selected = [...(flow.nodes ?? []), ...(flow.edges ?? [])].filter((item) => item.selected);
+  const add = () => {
+    if (!frame.current) return;
+    const { x, y } = frame.current.getBoundingClientRect();
+    const position = screenToFlowPosition({ x: x + 24, y: y + 72 });
+    const taken = Object.values(board.preview.cards).map((card) => card.position);
+    // Step aside, or one card could hide the other.
+    const isTaken = () =>
+      taken.some((at) => Math.abs(at.x - position.x) < 120 && Math.abs(at.y - position.y) < 48);
+    while (isTaken()) position.y += 24;
+    void board.actions.add({ title: 'New card', position });
+  };
+  return (
+    <div className="canvas" ref={frame}>
+      <ReactFlow {...SETTINGS} {...flow}>
+        <Background gap={22} size={1.5} />
+        <Controls showInteractive={false} />
+        <Panel position="top-left">
+          <button type="button" className="button small primary" onClick={add}>
+            Add a card
+          </button>{' '}
+          <button
+            type="button"
+            className="button small danger"
+            hidden={selected.length === 0}
+            onClick={() => board.actions.remove(selected.map(({ id }) => id))}
+          >
+            Delete
+          </button>
+        </Panel>
+        <Cursors board={board} />
+      </ReactFlow>
+    </div>
+  );
+}

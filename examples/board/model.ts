@@ -1,0 +1,27 @@
+import type { RoomOptions } from '@doyen/webrtc/room';
+
+export type Point = { x: number; y: number };
+export type Card = { title: string; position: Point };
+export type Edge = { source: string; target: string };
+/** By card id. */
+export type Positions = Record<string, Point>;
+
+type State = { cards: Record<string, Card>; edges: Record<string, Edge> };
+export type Options = Pick<
+  RoomOptions<State, never>,
+  'cluster' | 'secret' | 'signaling' | 'user' | 'wrapTransport'
+>;
+
+export const initial: State = {
+  cards: {
+    idea: { title: 'Pitch the idea', position: { x: 130, y: 0 } },
+    design: { title: 'Sketch it', position: { x: 0, y: 130 } },
+    build: { title: 'Build it', position: { x: 260, y: 130 } },
+    launch: { title: 'Launch', position: { x: 130, y: 260 } },
+  },
+  edges: {
+    'idea>design': { source: 'idea', target: 'design' },
+    'idea>build': { source: 'idea', target: 'build' },
+    'build>launch': { source: 'build', target: 'launch' },
+  },
+};
