@@ -52,6 +52,7 @@ export const sidebar: DefaultTheme.Sidebar = {
     group('Build a room', 'guide', {
       coordinator: 'Multiplayer coordinator',
       game: 'A turn-based game',
+      editor: 'A shared editor',
       yjs: 'Yjs',
       signaling: 'Deploy rooms and devices',
     }),
