@@ -466,7 +466,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'D20: the server adopts a history with a higher stake',
     profile: 'server-outages',
-    seed: 1,
+    seed: 2,
     edits: [
       [SERVER, 'head?.stake === 0', 'true'],
       [SERVER, 'head.stake > 0 || !header ||', '!header || header.stake <= head.stake ||'],
@@ -487,7 +487,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'D20b: offline work outweighs a confirmed call during an outage',
     profile: 'server-outages',
-    seed: 7,
+    seed: 29,
     edits: [[SERVER, 'order || compareStakes', 'compareStakes']],
   },
 ];
