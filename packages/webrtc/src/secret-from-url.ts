@@ -1,8 +1,5 @@
 import { checkSecret, createSecret } from '@doyen/core/internal';
 
-/** A longer fragment is an invitation, even if it has lost its last characters. */
-const LONGEST_ANCHOR = 40;
-
 /** The latest result, and its route. Other routes of a single-page app keep their own fragments. */
 let current: { readonly secret: string; readonly pathname: string } | undefined;
 
@@ -10,8 +7,8 @@ let current: { readonly secret: string; readonly pathname: string } | undefined;
  * Reads the secret in the fragment of the page's URL, or creates one and puts it there, so that the
  * page's link is the invitation. Calling it again returns the same secret.
  *
- * Pasting another invitation reloads the page, and following an anchor restores the link. With a
- * hash router, put the result of `createSecret()` in a route instead.
+ * Pasting another invitation reloads the page, and following an anchor restores the link, as does a change of
+ * the query in browsers with the Navigation API. With a hash router, put the result of `createSecret()` in a route instead.
  *
  * @throws RangeError if the link was truncated or altered, or TypeError outside a page.
  * @example
@@ -25,6 +22,11 @@ export function secretFromUrl(): string {
   }
   // Listen before the check, or pasting the full link over a truncated one would do nothing.
   addEventListener('hashchange', onHashChange);
+  // A router that changes only the query drops the fragment, without a `hashchange` event.
+  (globalThis as { navigation?: EventTarget }).navigation?.addEventListener(
+    'navigatesuccess',
+    restoreLink,
+  );
   const secret = displacedSecret() ?? (fragment() || createSecret());
   checkSecret(secret, 'secretFromUrl()');
   current = { secret, pathname: location.pathname };
@@ -33,16 +35,24 @@ export function secretFromUrl(): string {
 }
 
 function onHashChange(): void {
-  if (current && current.pathname !== location.pathname) return;
+  if (!isInvitation(fragment())) restoreLink();
+  else if (fragment() !== current?.secret) location.reload();
+}
+
+function restoreLink(): void {
   const secret = displacedSecret();
   if (secret) show(secret);
-  else if (fragment() !== current?.secret) location.reload();
 }
 
 /** Returns this route's secret if an anchor or a router has removed it from the URL. */
 function displacedSecret(): string | undefined {
   if (current?.pathname !== location.pathname) return undefined;
-  return fragment().length > LONGEST_ANCHOR ? undefined : current.secret;
+  return isInvitation(fragment()) ? undefined : current.secret;
+}
+
+/** Even a part of a secret has many capitals, which an anchor does not, however long it is. */
+function isInvitation(text: string): boolean {
+  return text.length >= 20 && text.replace(/%..|[^A-Z]/g, '').length >= 5;
 }
 
 function fragment(): string {

@@ -31,6 +31,29 @@ test('reads an invitation, and leaves the anchors of other routes alone', async 
   expect(location.hash).toBe('#faq');
 });
 
+test('restores the link after a long anchor, and after a router has changed the query', () => {
+  const navigation = new EventTarget();
+  vi.stubGlobal('navigation', navigation);
+  visit('https://app.example/filters');
+  const secret = secretFromUrl();
+  for (const url of ['#how-do-i-invite-other-people-to-this-shared-board', '?page=2']) {
+    history.replaceState(null, '', `/filters${url}`);
+    navigation.dispatchEvent(new Event('navigatesuccess'));
+    expect(location.hash).toBe(`#${secret}`);
+  }
+});
+
+test.each([43, 35])('reloads for %i pasted characters of an invitation, on any route', (length) => {
+  const [page, reload] = [new EventTarget(), vi.fn()];
+  visit(`https://app.example/pasted${length}`);
+  vi.stubGlobal('addEventListener', page.addEventListener.bind(page));
+  secretFromUrl();
+  const hash = `#${'aB3-'.repeat(11).slice(0, length)}`;
+  vi.stubGlobal('location', { pathname: '/other', hash, reload });
+  page.dispatchEvent(new Event('hashchange'));
+  expect(reload).toHaveBeenCalledOnce();
+});
+
 test('says that a link was truncated', () => {
   visit(`https://app.example/truncated#${createSecret().slice(0, 20)}`);
   expect(secretFromUrl).toThrow('the link was truncated');
