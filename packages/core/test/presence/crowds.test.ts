@@ -34,10 +34,11 @@ it.each([
     crowd.open();
     await crowd.run(() => crowd.leaders.length === 1);
     crowd.arrive(29);
-    await crowd.run(
+    const arrival = await crowd.run(
       everyone(({ room, presence }) => room.isReady && presence.others.length === 29),
       0,
     );
+    expect(arrival.ms).toBeLessThan(10_000);
     crowd.network.capacity = capacity;
     await crowd.run(() => true, 5000);
     for (const { app } of crowd.awake)

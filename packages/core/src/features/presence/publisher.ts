@@ -84,7 +84,9 @@ export class Publisher {
       if (this.#spentUntil > now) break;
       const wantsAck = now >= recipient.askedAt + ackIntervalMs(roundMs, recipient.unanswered);
       const isNews = recipient.sentVersion < latest.version && recipient.unanswered <= 1;
-      if (!(wantsAck || isNews) || this.#awaitsLink(page, pages.length)) continue;
+      // The first value does not wait, or a guest behind a firewall would have no name for 10 s.
+      const mustWait = recipient.sentVersion > 0 && this.#awaitsLink(page, pages.length);
+      if (!(wantsAck || isNews) || mustWait) continue;
       if (wantsAck && recipient.unanswered === 0) recipient.awaitedSince = now;
       if (wantsAck)
         Object.assign(recipient, { askedAt: now, unanswered: recipient.unanswered + 1 });
