@@ -73,6 +73,20 @@ test('R14b: names a missing field before it shows a saved copy', async () => {
   expect(await drive(sim, logged)).toEqual([false, MISSING]);
 });
 
+test.each([
+  [{ a: 1 }, { a: 1, b: 2 }, 1],
+  [['a'], ['b', 'a'], 1],
+  [[['a', 'b']], ['a', 'b'], 0],
+])('R9d: the state %j and the result %j cause %i warnings', async (initial, result, count) => {
+  const { sim, warnings } = await setUp('tabs');
+  const state = replicated(sim.node('n1'), 'other', initial, { actions: { run: () => result } });
+  await drive(
+    sim,
+    state.ready().then(() => state.actions.run()),
+  );
+  expect(warnings()).toHaveLength(count);
+});
+
 test('R14a: an array carries over as it is', async () => {
   const sim = simulateMode('tabs');
   await drive(sim, replicated(sim.node('n1'), 'list', [1], { actions: {} }).ready());

@@ -34,7 +34,7 @@ export class Mistakes {
     const fields = missingFields(value, initialValue).map((field) => formatValue(field));
     if (fields.length === 0) return;
     this.#warn(
-      `The existing state of ${formatValue(this.#name)} lacks ${fields.join(', ')}, because the initial value applies only to a new state. To add a field, pass version: ${version + 1}${migrate ? ' and add it in migrate()' : ''}.`,
+      `The existing state of ${formatValue(this.#name)} lacks ${fields.join(', ')}, because the initial value applies only to a new state. To add a field, pass version: ${version + 1}${migrate ? ' and add it in migrate()' : ''}. If an action removed it, store null instead, or a migration can bring it back.`,
     );
   }
 
@@ -50,7 +50,7 @@ export class Mistakes {
     if (this.countChanges(value) !== changeCount || !isNextState(result as Json, value as Json))
       return;
     this.#warn(
-      `${this.#name}.${action}() returned a new state, but changed nothing. A result only goes to the caller. Modify the draft instead, as in Object.assign(draft, next).`,
+      `${this.#name}.${action}() returned a new state, but changed nothing. A result only goes to the caller. Unless this action only reads, modify the draft instead, as in Object.assign(draft, next).`,
     );
   }
 
@@ -63,10 +63,13 @@ export class Mistakes {
 
 /** An action that returns the state as it is, or a filtered or mapped list, is a read. */
 function isNextState(result: Json, state: Json): boolean {
-  if (Array.isArray(state)) return Array.isArray(result) && result.length > state.length;
-  if (!isObject(result) || !isObject(state)) return false;
-  return (
-    missingFields(result, state).length === 0 &&
-    Object.keys(state).some((field) => !equalityDeep(result[field], state[field]))
-  );
+  if (equalityDeep(result, state)) return false;
+  if (!Array.isArray(state))
+    return (
+      isObject(result) &&
+      Object.keys(Object(state)).length > 0 &&
+      missingFields(result, state).length === 0
+    );
+  if (!Array.isArray(result) || result.length <= state.length) return false;
+  return state.length === 0 || result.some((item) => equalityDeep(item, state[0]));
 }
