@@ -28,7 +28,7 @@ export function Canvas({ board }: { board: Board }) {
     const taken = Object.values(board.preview.cards).map((card) => card.position);
     // Step aside, or one card could hide the other.
     const isTaken = () =>
-      taken.some((at) => Math.abs(at.x - position.x) < 120 && Math.abs(at.y - position.y) < 48);
+      taken.some((at) => Math.abs(at.x - position.x) < 180 && Math.abs(at.y - position.y) < 72);
     while (isTaken()) position.y += 24;
     void board.actions.add({ title: 'New card', position });
   };
