@@ -129,6 +129,7 @@ describe('a replay', () => {
     const sim = simulateMode('devices');
     const describeCall = ({ after, cancel, ...call }: ActionContext) => ({
       ...call,
+      random: call.random(),
       online: [...call.online],
     });
     const app = await openApp(sim, [] as ReturnType<typeof describeCall>[], {
