@@ -41,9 +41,9 @@ export class Device {
     await session.send('Storage.clearDataForOrigin', { origin: this.#url, storageTypes: 'all' });
   }
 
-  /** Runs the README's room, which ends by buying seat A1. Returns `'bought'` or the error message. */
+  /** Runs the README's room, and clicks to buy seat A1. Returns `'bought'` or the error message. */
   joinRoom() {
-    return this.evaluate(`import('/room.js').then(() => 'bought', (error) => error.message)`);
+    return this.evaluate(`import('/room.js').then(clickBuy, (error) => error.message)`);
   }
 
   /** Starts the README's job for devices, and waits until it has a leader. */

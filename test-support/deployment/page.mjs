@@ -13,6 +13,7 @@ async function buy() {
 Object.assign(globalThis, {
   statuses: new Set(),
   alerts: [],
+  button: {},
   hasCheckedMail: false,
   render: () => globalThis.statuses.add(globalThis.room.status),
   alert: (message) => globalThis.alerts.push(message),
@@ -20,6 +21,14 @@ Object.assign(globalThis, {
     globalThis.hasCheckedMail = true;
   },
 
+  /** The README's handler passes an error to `alert`, which it looks up during the click. */
+  async clickBuy() {
+    const { alert } = globalThis;
+    globalThis.alert = ({ message }) => message;
+    const refusal = globalThis.button.onclick();
+    globalThis.alert = alert;
+    return (await refusal) ?? 'bought';
+  },
   startBuying() {
     timer = setInterval(() => purchases.push(buy()), PURCHASE_INTERVAL_MS);
   },

@@ -107,7 +107,7 @@ describe.runIf(canCreateNamespaces)("the README's code and command", { timeout: 
       await expectTogether(host, guest);
       await expect
         .poll(() => guest.evaluate('alerts'), EVENTUALLY)
-        .toEqual(['Seat A1 went to someone else.']);
+        .toEqual(['A purchase has changed. Check your seats.']);
     });
   });
 
