@@ -90,7 +90,7 @@ export class Visitor extends ForwardedSocket {
     const permission = await this.#authorize(token);
     const validMs = (permission?.expiresAt ?? Infinity) - Date.now();
     if (!permission || validMs <= 0) this.close(CLOSE.unauthenticated, 'unauthorized');
-    // A page without the right `user` shares its saved copy with whoever signs in next on that browser.
+    // A page without the right `user` shares its saved copy with the next user of that browser.
     else if (permission.user !== undefined && permission.user !== user)
       this.close(CLOSE.otherUser, 'not the user that authorize returned');
     if (this.isClosed) return this.#reception.onGone();

@@ -109,7 +109,7 @@ test('R13a: a newcomer to a busy room fetches 2,048 calls, even after long work 
   );
 });
 
-test('R13a: a replay on a large state takes short steps if the clock stands still', async () => {
+test('R13a: a replay on a large state takes short steps if the clock is frozen', async () => {
   const sim = simulateMode('devices');
   const app = await openApp(
     sim,

@@ -93,7 +93,7 @@ describe.each([{ hasSignaling: false }, { hasSignaling: true }])('%o', (options)
     expect(reloaded.value).toEqual(seats);
   });
 
-  it('D21: the server runs an action in one round trip, whoever leads', async () => {
+  it('D21: the server runs an action in one round trip, under any leader', async () => {
     const { sim, bob } = await busyCinema(options);
     await drive(sim, sim.node(SERVER_ID).leadership.transfer('ann'));
     await sim.run(1000);
