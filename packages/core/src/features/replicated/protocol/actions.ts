@@ -115,7 +115,9 @@ export function replayAction(
   const replay = { ...origin, isReplay: true, firstRunAt: call.time };
   const run = () => runAction(before, definition, call, replay);
   // Nor must one that has declined by returning early, such as a purchase that returned `false`.
-  if (call.fingerprint === NO_CHANGE && !definition.overwrite.includes(call.name)) {
+  // The author of a waiting call has had no such answer, so that call runs, and fails if it has an effect.
+  const hasDeclined = call.fingerprint === NO_CHANGE && !call.isWaiting;
+  if (hasDeclined && !definition.overwrite.includes(call.name)) {
     const recoverOutcome = () => {
       // The log has no results. A run that changes something would report an effect that is discarded.
       const { outcome, fingerprint } = run();
@@ -125,9 +127,14 @@ export function replayAction(
   }
   const execution = run();
   if (!execution.fingerprint || execution.fingerprint() === call.fingerprint) return execution;
-  const operation = `${definition.name}.${call.name}()`;
+  return skipAction(before, conflictError(definition.name, call));
+}
+
+/** The serialized error of a call that would not do what its first run did. */
+export function conflictError(state: string, { name }: Invocation): Json {
+  const operation = `${state}.${name}()`;
   const message = `${operation} was undone in a merge, because the values that it affects are no longer the same.`;
-  return skipAction(before, serializeError(new DoyenError('conflict', message), operation));
+  return serializeError(new DoyenError('conflict', message), operation);
 }
 
 /** Freezes the value that actions have left, starting from `start`. Only then may it be measured or shared. */

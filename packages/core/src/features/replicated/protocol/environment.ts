@@ -21,6 +21,8 @@ export interface Environment {
   readonly counters: Counters;
   /** Whether the state is that of a `joinRoom()` with a `server`. */
   readonly expectsServer: boolean;
+  /** Whether `save()` keeps anything. */
+  readonly savesCopy: boolean;
   /** Whether this node leads and has no reason to doubt it. */
   readonly hasValidTerm: boolean;
   /** Monotonic milliseconds. */
@@ -43,7 +45,7 @@ export interface Environment {
    * Keeps a copy on this device, if there is somewhere to keep it. Calls `onSaved` later in either
    * case, and in the order of these calls.
    */
-  save(saved: Omit<Saved, 'skewMs'>, onSaved: () => void): void;
+  save(copy: NewCopy, onSaved?: () => void): void;
   /** Tells the application what a merge has changed. */
   rollBack(rollback: Rollback): void;
   /** Whether a member is known to have left or crashed. */
@@ -52,6 +54,11 @@ export interface Environment {
   isConnecting(instance: string): boolean;
   fault(code: FaultCode, message: string, cause?: unknown): void;
 }
+
+export type NewCopy = Omit<Saved, 'skewMs'> & {
+  /** Whether it has the calls of all the copies that this page has inherited, so that it can replace them. */
+  readonly isComplete: boolean;
+};
 
 /**
  * A large message on its way, in parts that are repaired as needed (R33). Until it ends, another

@@ -1,5 +1,6 @@
 import { isPlausibleEpoch } from '../../../base/epoch.ts';
 import { DoyenError } from '../../../base/error.ts';
+import type { Member } from '../../../base/member.ts';
 import type { ChangeReason } from '../../../base/reasons.ts';
 import type { ReplicatedStatus } from '../types.ts';
 import type { Json } from '../value/json.ts';
@@ -56,6 +57,10 @@ export class Replica {
   #lastAppointed: string | null | undefined;
   /** The copy that this page started from. Like every copy, it was committed. */
   #resumed: Snapshot | null = null;
+  /** The strongest copy that this page has inherited, until it publishes a snapshot. */
+  #inherited: Saved | null = null;
+  /** This member, which the node no longer lists once it has left. */
+  #member: Member | undefined;
   #coordinator: Coordinator | null = null;
   #failedBallots = 0;
   #nextBallotAt = -Infinity;
@@ -78,7 +83,8 @@ export class Replica {
   /** This member's estimate of the state's clock. */
   get time(): number {
     const { published } = this.client;
-    if (!published) return Math.floor(this.#env.wallNow() + (this.shownCopy?.skewMs ?? 0));
+    const copy = this.shownCopy ?? this.#inherited;
+    if (!published) return Math.floor(this.#env.wallNow() + (copy?.skewMs ?? 0));
     return Math.floor(Math.max(this.#mode.minTime(), this.#clock.time, published.time));
   }
 
@@ -118,27 +124,38 @@ export class Replica {
   }
 
   /** The value, or `initialValue` without one, with the backlog and the pending calls applied (R22). */
-  preview(initialValue: Json): Json {
+  preview(initialValue: Json, shouldStop?: () => boolean): Json {
     const { current, shownCopy, time } = this;
     const definition = this.#definition;
     const base =
       current ??
       shownCopy?.snapshot ??
       initialSnapshot({ ...definition, initialValue }, NO_BALLOT, time);
-    const { members, self, user } = this.#env;
-    const member = members.find(({ instance }) => instance === self);
+    const member = this.#findSelf();
     // Old actions must not run on a newer state, even as a trial (R14).
     if (!member || base.version > definition.version) return base.value;
     const { backlog, pendingCalls: pending } = this.client;
-    return this.#preview.valueOf({
+    const input = {
       base,
       definition,
       backlog: shownCopy?.backlog ?? (current ? backlog : null),
       pending,
-      self: callerOf(member, user),
+      self: callerOf(member, this.#env.user),
       online: this.#directory.online,
       time,
-    });
+    };
+    return this.#preview.valueOf(input, shouldStop);
+  }
+
+  /** Saves the pending calls now, without waiting to see whether they settle soon (R38). */
+  saveWaiting(): void {
+    const env = this.#env;
+    const snapshot = this.client.published ?? this.#inherited?.snapshot ?? this.#committed;
+    if (!snapshot || !env.savesCopy || this.client.saveAt === Infinity) return;
+    // The application may not have read `preview`. Running a long import in one task would hang its page.
+    const deadline = env.now() + MAX_PREVIEW_MS;
+    this.preview(this.#definition.initialValue, () => env.now() >= deadline);
+    this.client.saveWaiting(snapshot, this.#preview.firstRuns);
   }
 
   /** The error that makes waiting pointless, if there is one. */
@@ -190,6 +207,9 @@ export class Replica {
     if (!best) return;
     const { published, backlog } = this.client;
     for (const copy of ranked) backlog.inherit(copy.snapshot, copy.backlog);
+    const known = this.#inherited?.snapshot;
+    if (!published && (!known || mode.compareHistories(best.snapshot, known) > 0))
+      this.#inherited = best;
     const head = this.#acceptor.history?.head;
     // A copy of this page's own fork is at most a few steps ahead, and the backlog now has their calls.
     // Resuming it would start a new fork for nothing.
@@ -265,6 +285,8 @@ export class Replica {
     const { failure } = this;
     if (failure) this.client.rejectUnsent(failure);
     this.client.expire(() => this.#explainDelay());
+    this.#findSelf();
+    if (this.#env.savesCopy && this.#env.isDue(this.client.saveAt)) this.saveWaiting();
     // After a hot reload, new calls wait for the migration (R14).
     const { current } = this;
     if (!current) return;
@@ -407,7 +429,14 @@ export class Replica {
       if (code !== 'outdated-version')
         this.#reportVersionError(outdatedError(this.#definition, snapshot.version));
     } else if (code && code !== 'storage-corrupt') this.#requalify();
+    this.#inherited = null;
     this.client.publish(snapshot);
+  }
+
+  #findSelf(): Member | undefined {
+    const { members, self } = this.#env;
+    this.#member = members.find(({ instance }) => instance === self) ?? this.#member;
+    return this.#member;
   }
 
   #canPublish(snapshot: Snapshot): boolean {
@@ -443,3 +472,4 @@ export class Replica {
 }
 
 const BALLOT_BACKOFF_MS = 100;
+const MAX_PREVIEW_MS = 100;

@@ -4,7 +4,7 @@ import { FINGERPRINT_LENGTH } from '../value/fingerprint.ts';
 import { depthOf, isObject, MAX_VALUE_DEPTH, sizeOf, toJson } from '../value/json.ts';
 import { MAX_LOG_CHUNKS, MAX_RECENT_CALLERS } from './log.ts';
 import { MAX_BATCH_ENTRIES, MAX_REPLAYED_ID, MAX_WINDOW_CALLS, type Message } from './messages.ts';
-import { MAX_ACTION_BYTES, type Snapshot } from './snapshot.ts';
+import { type Chunk, MAX_ACTION_BYTES, type Saved, type Snapshot } from './snapshot.ts';
 
 /** Skips immutable objects that have passed before, so that validating a step costs little. */
 function cached(schema: v.GenericSchema) {
@@ -47,6 +47,7 @@ const logged = {
   time: count,
   previousId: v.optional(count),
   error: payload(MAX_ACTION_BYTES),
+  isWaiting: v.optional(v.literal(true)),
 };
 const chunk = cached(
   v.pipe(
@@ -99,11 +100,23 @@ export const snapshotSchema = v.object({
   horizonTime: count,
   log: cached(log),
 });
+/** One malformed call must not cost a device its whole copy, so {@link withValidCalls} checks the calls. */
 export const savedSchema = v.object({
   snapshot: snapshotSchema,
-  backlog: cached(v.array(chunk)),
+  backlog: v.array(v.object({ calls: v.array(v.unknown()) })),
   skewMs: v.number(),
 });
+
+/** Leaves out the malformed calls in a copy's backlog. Returns the same object if there are none. */
+export function withValidCalls(saved: Saved): Saved {
+  const isValid = (each: Chunk): boolean => v.is(chunk, each);
+  if (saved.backlog.every(isValid)) return saved;
+  const backlog = saved.backlog.map(({ callers, calls }) => ({
+    callers,
+    calls: calls.filter((entry) => isValid({ callers, calls: [entry] })),
+  }));
+  return { ...saved, backlog: backlog.filter(({ calls }) => calls.length > 0) };
+}
 
 /** Leaves room for the message that surrounds a value. */
 const ENVELOPE_DEPTH = MAX_VALUE_DEPTH + 16;

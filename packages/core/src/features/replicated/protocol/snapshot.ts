@@ -110,6 +110,8 @@ export type LoggedCall<From = Caller> = Call & {
   readonly fingerprint?: string;
   /** The serialized error, if the action threw. */
   readonly error?: Json;
+  /** Set in a backlog if the call was saved while it was pending. Its first run was a preview (R38). */
+  readonly isWaiting?: true;
 };
 
 /** The latest calls, in numbered chunks. See `log.ts`. */
@@ -132,6 +134,7 @@ export type Chunk = {
 /** What one page keeps on its device. */
 export type Saved = {
   readonly snapshot: Snapshot;
+  /** The calls that `snapshot` lacks: those to replay, and then the page's waiting calls. */
   readonly backlog: readonly Chunk[];
   /** The state's clock minus the wall clock, so that the clock can resume. */
   readonly skewMs: number;

@@ -15,6 +15,7 @@ import { ReplicaDirectory } from '../protocol/directory.ts';
 import {
   type Counters,
   type Environment,
+  type NewCopy,
   type Rollback,
   SHARED_STORAGE,
   type Transfer,
@@ -24,6 +25,7 @@ import { quorumMode, tabsMode } from '../protocol/modes/durable.ts';
 import type { Mode } from '../protocol/modes/mode.ts';
 import { ServerMode, VisitorMode } from '../protocol/modes/server.ts';
 import { Replica } from '../protocol/replica.ts';
+import { withValidCalls } from '../protocol/schema.ts';
 import type { Saved } from '../protocol/snapshot.ts';
 import type { Frame } from '../transfer/frames.ts';
 import { Transfers } from '../transfer/transfers.ts';
@@ -165,6 +167,13 @@ export class ReplicaDriver implements Environment {
     if (this.#isStarted) void this.#savedCopies?.load().then(() => this.loop.schedule());
   }
 
+  /** The page may be closed or suspended without another task. */
+  onHidden(): void {
+    this.replica.saveWaiting();
+    // The application's own listener can come after the node's, and may submit an open edit.
+    this.loop.push(() => this.replica.saveWaiting());
+  }
+
   /** Closes the state, and deletes what this device has stored of it. */
   async forget(): Promise<void> {
     const message = `${formatValue(this.name)} was closed by forget(). To use it again, call joinRoom() or replicated().`;
@@ -268,6 +277,10 @@ export class ReplicaDriver implements Environment {
     return this.#definition.user ?? this.device;
   }
 
+  get savesCopy(): boolean {
+    return this.#savedCopies !== null;
+  }
+
   get hasValidTerm(): boolean {
     return this.#node.engine.validUntil() > 0;
   }
@@ -304,10 +317,10 @@ export class ReplicaDriver implements Environment {
     this.#ownStorage.submit(request);
   }
 
-  save(saved: Omit<Saved, 'skewMs'>, onSaved: () => void): void {
+  save({ isComplete, ...saved }: NewCopy, onSaved?: () => void): void {
     const copy = { ...saved, skewMs: this.#skewMs };
-    void Promise.resolve(this.#savedCopies?.save(copy, this.#mode)).then(() => {
-      onSaved();
+    void Promise.resolve(this.#savedCopies?.save(copy, isComplete ? this.#mode : null)).then(() => {
+      onSaved?.();
       this.listener?.onUpdate();
     });
   }
@@ -358,7 +371,7 @@ export class ReplicaDriver implements Environment {
     const { version } = this.replica;
     const { savedView } = this.replica.client;
     savedView?.offer(
-      this.#savedCopies?.peek(savedView.isPublic) ?? [],
+      this.#savedCopies?.peek(savedView.isPublic).map(withValidCalls) ?? [],
       this.#definition,
       this.#mode,
     );
@@ -367,13 +380,20 @@ export class ReplicaDriver implements Environment {
       newest = Math.max(newest, snapshot.version);
       return snapshot.version <= version && hasStopped(page);
     });
-    this.replica.inherit(copies ?? []);
+    this.replica.inherit(copies?.map((copy) => this.#checkCalls(copy)) ?? []);
     if (newest <= Math.max(version, this.#skippedVersion) || this.replica.current) return;
     this.#skippedVersion = newest;
     this.fault(
       'outdated-version',
       `This device saved ${formatValue(this.name)} at version ${newest}, but this code is version ${version}. That copy is kept, and merges when newer code opens it.`,
     );
+  }
+
+  #checkCalls(copy: Saved): Saved {
+    const checked = withValidCalls(copy);
+    const message = `This device's copy of ${formatValue(this.name)} has a damaged call, which was skipped. The rest of the copy is intact.`;
+    if (checked !== copy) this.fault('storage-corrupt', message);
+    return checked;
   }
 
   #reportCopyError(code: 'storage-failed' | 'storage-corrupt', cause: unknown): void {

@@ -101,8 +101,11 @@ class Registry implements Feature {
     const isLoss = event.type === 'memberleave' || event.type === 'membersuspect';
     // The previous leader may be a tab that was never a member here, such as one with the same id.
     const isPromotion = event.type === 'change' && event.leader?.instance === this.#node.instance;
+    const member = event.type === 'memberupdate' ? event.member : null;
+    const isHidden = member?.link === 'self' && member.visibility === 'hidden';
     for (const driver of this.#running) {
       const { loop, replica } = driver;
+      if (isHidden) driver.onHidden();
       if (isLoss || isPromotion) driver.reloadCopies();
       if (event.type !== 'change') loop.schedule();
       else loop.push(() => replica.onLeaderChange(event.leader?.instance ?? null, event.reason));
@@ -140,7 +143,10 @@ class Registry implements Feature {
 
   #close(failure: Failure | undefined): void {
     const error = failure ? new DoyenError(failure.code, failure.message) : leftError();
-    for (const driver of this.#running) driver.close(error);
+    for (const driver of this.#running) {
+      driver.replica.saveWaiting();
+      driver.close(error);
+    }
   }
 
   #deviceOf(instance: string): string {

@@ -1,4 +1,6 @@
+import { NO_CHANGE } from '../../value/fingerprint.ts';
 import { sizeOf } from '../../value/json.ts';
+import { conflictError } from '../actions.ts';
 import { type Ballot, ownerOf } from '../ballot.ts';
 import { containsCall, findCaller } from '../callers.ts';
 import type { Environment } from '../environment.ts';
@@ -23,8 +25,8 @@ export interface Revision {
 }
 
 /**
- * The calls, from any caller, that this device has seen run and that its current history lacks. It
- * resubmits them until that history contains them (R13).
+ * The calls, from any caller, that this device has seen run and that its current history lacks, and the
+ * waiting calls of its other pages. It resubmits them until that history contains them (R13, R38).
  */
 export class Backlog {
   /** In the order in which they ran, which is in order of id for each caller. */
@@ -33,7 +35,7 @@ export class Backlog {
   chunks: readonly Chunk[] = [];
   /**
    * Set from when there are too many calls to preview until none is left. `former` is a history that
-   * shows their effect, if this page has seen one (R22a).
+   * shows their effect, if this page has seen one. Waiting calls are in no history, and do not count (R22a).
    */
   longReplay: { readonly former: Snapshot | undefined } | null = null;
   readonly #env: Environment;
@@ -57,26 +59,40 @@ export class Backlog {
     this.#formers.push({ snapshot: former, backlog });
   }
 
+  /** Whether `chunks` has all that has been inherited. */
+  get isReconciled(): boolean {
+    return this.#formers.length === 0;
+  }
+
   /** Drops the calls that `next` contains. Returns `null` if the user has nothing to be told. */
   reconcile(next: Snapshot): Revision | null {
     const inherited = this.#formers.splice(0);
     if (this.calls.length === 0 && inherited.length === 0) return null;
+    const { name, self, user } = this.#env;
     const formers = inherited.map(({ snapshot }) => snapshot);
     const awaited = [
       // During a replay, every step comes here, so it examines only the calls that the step has decided.
       ...(formers.length > 0 ? this.calls : this.#removeDecided(next)),
-      ...inherited.flatMap(({ backlog }) => unpackCalls(backlog)),
+      ...inherited
+        .flatMap(({ backlog }) => unpackCalls(backlog))
+        // A sibling's copy can have this page's own waiting calls, which it still sends or has abandoned.
+        .filter(({ isWaiting, from }) => !isWaiting || from.instance !== self),
     ];
     const all = orderByCaller([
       ...formers.reverse().flatMap(({ log }) => callsOf(log)),
       ...awaited,
     ]);
     const missing = all.filter(isMissingFrom(next));
-    const { user } = this.#env;
     const own = all.filter(({ from }) => from.user === user);
     const logged = own.length > 0 ? callsOf(next.log, new Set(own.map(({ id }) => id))) : [];
     const seen = new Set(own.map((call) => keyOf(call, hasFailed(call))));
-    const calls = logged.filter((call) => seen.has(keyOf(call, !hasFailed(call))));
+    const shown = new Set(own.filter(isShownChange).map((call) => keyOf(call, false)));
+    const calls = logged.flatMap((call) => {
+      // The host ran a waiting call, and declined it by returning early. No page is left to get that result.
+      if (call.fingerprint === NO_CHANGE && shown.has(keyOf(call, hasFailed(call))))
+        return { ...call, error: conflictError(name, call) };
+      return seen.has(keyOf(call, !hasFailed(call))) ? call : [];
+    });
     if (formers.length > 0) this.#replace(missing, formers);
     if (this.calls.length === 0) this.longReplay = null;
     const hasGap = formers.some((former) => hasUnloggedCalls(former, next, missing));
@@ -96,8 +112,9 @@ export class Backlog {
     // The coordinator would refuse every message with a higher id, and the backlog would never drain.
     this.chunks = truncate(packCalls(missing.filter(({ id }) => id <= MAX_REPLAYED_ID)));
     this.calls = unpackCalls(this.chunks);
-    const last = this.calls.at(-1);
-    if (!last || this.calls.length <= MAX_PREVIEWED_REPLAYS) return;
+    const replays = this.calls.filter(({ isWaiting }) => !isWaiting);
+    const last = replays.at(-1);
+    if (!last || replays.length <= MAX_PREVIEWED_REPLAYS) return;
     const former = formers.find((each) => containsCall(each, last));
     this.longReplay = { former: former ?? this.longReplay?.former };
   }
@@ -137,9 +154,14 @@ export class Backlog {
  * cover different parts of a caller's calls, and a later one that ran first would shut out the others.
  */
 function orderByCaller(all: readonly LoggedCall[]): LoggedCall[] {
-  const calls = [...new Map(all.map((call) => [keyOf(call, hasFailed(call)), call])).values()];
+  const unique = new Map<string, LoggedCall>();
+  for (const call of all) {
+    const key = keyOf(call, hasFailed(call));
+    if (!call.isWaiting || !unique.has(key)) unique.set(key, call);
+  }
+  const calls = [...unique.values()];
   const queues = new Map<string, LoggedCall[]>(calls.map(({ from }) => [from.instance, []]));
-  for (const call of [...calls].sort((a, b) => b.id - a.id))
+  for (const call of [...calls].sort((a, b) => b.id - a.id || rankOf(b) - rankOf(a)))
     queues.get(call.from.instance)?.push(call);
   return calls.map(({ from }) => queues.get(from.instance)?.pop() as LoggedCall);
 }
@@ -160,7 +182,7 @@ function isMissingFrom(next: Snapshot): (call: LoggedCall) => boolean {
 }
 
 /** Keeps the oldest calls, because later ones may depend on them. */
-function truncate(chunks: readonly Chunk[]): Chunk[] {
+export function truncate(chunks: readonly Chunk[]): Chunk[] {
   let bytes = 0;
   return filterChunks(chunks, (call, { calls, callers }) => {
     bytes += sizeOf(call) + (call === calls[0] ? sizeOf(callers) : 0);
@@ -169,7 +191,7 @@ function truncate(chunks: readonly Chunk[]): Chunk[] {
 }
 
 /** A chunk that loses nothing keeps its identity, so that saving the backlog skips it. */
-function filterChunks(
+export function filterChunks(
   chunks: readonly Chunk[],
   isKept: (call: LoggedCall<number>, chunk: Chunk) => boolean,
 ): Chunk[] {
@@ -183,8 +205,12 @@ function filterChunks(
 const keyOf = ({ from, id }: LoggedCall, isFailure: boolean) =>
   `${id} ${isFailure} ${from.instance}`;
 const hasFailed = ({ error }: LoggedCall): boolean => error !== undefined;
+/** A real run goes before a preview of the same call, which could succeed after its caller was told that it failed. */
+const rankOf = ({ isWaiting }: LoggedCall): number => (isWaiting ? 1 : 0);
+const isShownChange = ({ isWaiting, fingerprint }: LoggedCall) =>
+  isWaiting && fingerprint !== NO_CHANGE;
 
 /** A preview runs them all again after every step, in one task. */
 const MAX_PREVIEWED_REPLAYS = 256;
 const GAP_WAIT_MS = 3000;
-const MAX_BACKLOG_BYTES = 6 * 1024 * 1024;
+export const MAX_BACKLOG_BYTES = 6 * 1024 * 1024;

@@ -10,10 +10,11 @@ import type { Environment, Transfer } from '../environment.ts';
 import { MAX_WINDOW_BYTES, type Message, windowOf } from '../messages.ts';
 import type { Mode } from '../modes/mode.ts';
 import { Retry } from '../retry.ts';
-import type { Call, Header, Invocation, Snapshot } from '../snapshot.ts';
+import type { Call, Header, Invocation, LoggedCall, Snapshot } from '../snapshot.ts';
 import { Backlog, type Revision } from './backlog.ts';
-import type { OwnCall } from './preview.ts';
+import type { FirstRun, OwnCall } from './preview.ts';
 import type { SavedView } from './saved-view.ts';
+import { WaitingCalls } from './waiting-calls.ts';
 
 export interface Waiter {
   readonly timeoutMs: number;
@@ -42,6 +43,8 @@ interface PendingCall extends Waiter {
   lostLeaders?: Set<string>;
   /** Whether the call has probably caused those failures, so that no other member may get it. */
   isPoison?: boolean;
+  /** Set once the call is in this page's copy, to the earliest time at which another page can replay it. */
+  savedTime?: number;
 }
 
 /**
@@ -62,6 +65,9 @@ export class ActionClient {
   /** Ordered by id. */
   readonly #pending = new Set<PendingCall>();
   #pendingBytes = 0;
+  readonly #waiting: WaitingCalls;
+  /** The snapshot in this page's copy. It is `published`, if there is one. */
+  #copied: Snapshot | null = null;
   /** The last call that was sent in the published ballot. */
   #sentId = 0;
   /** The last call that a `receipt` has been requested for, until one arrives. */
@@ -79,6 +85,7 @@ export class ActionClient {
     this.#env = env;
     this.#mode = mode;
     this.backlog = new Backlog(env);
+    this.#waiting = new WaitingCalls(env);
     this.#retry = new Retry(env);
   }
 
@@ -96,6 +103,11 @@ export class ActionClient {
   get settledId(): number {
     const [oldest] = this.#pending;
     return oldest ? oldest.call.id - 1 : this.#env.counters.callId;
+  }
+
+  /** When `saveWaiting()` is due, or `Infinity`. */
+  get saveAt(): number {
+    return this.#waiting.dueAt(this.#unsaved[0]?.madeAt ?? Infinity);
   }
 
   /**
@@ -137,18 +149,48 @@ export class ActionClient {
     const isNewBallot = snapshot.ballot !== previous?.ballot;
     if (isNewBallot) this.#sentId = this.#probedId = 0;
     // Within a fork this finds nothing to replay, unless a voter has forgotten the state and voted again.
-    if (previous && isNewBallot && this.#mode.keepsLog) this.backlog.inherit(previous);
+    if (this.#copied && isNewBallot && this.#mode.keepsLog) this.backlog.inherit(this.#copied);
     if (previous && previous.fork !== snapshot.fork) this.#translateIndexes(snapshot);
     const revision = this.backlog.reconcile(snapshot);
     const settlements = this.#collectOutcomes(snapshot);
     // Only now, because a successor that has recovered a call's outcome can still report it.
     if (isNewBallot) this.#rejectPoison(ownerOf(snapshot.ballot));
     this.unsettled.push(...settlements.map(() => snapshot));
-    this.#env.save({ snapshot, backlog: this.backlog.chunks }, () => {
+    this.#save(snapshot, () => {
       this.unsettled.splice(0, settlements.length);
       for (const settle of settlements) settle();
     });
     if (revision) this.#reportRevision(revision, (previous ?? snapshot).value);
+  }
+
+  /**
+   * Brings the waiting calls in this page's copy up to date, so that what it has shown outlives it (R38).
+   *
+   * @param snapshot - `published` or, until there is one, the strongest snapshot that this page has.
+   * @param firstRuns - A call that has none has not been shown, and is left for the next time.
+   */
+  saveWaiting(snapshot: Snapshot, firstRuns: WeakMap<Call, FirstRun>): void {
+    // Not the preceding pending call: if that were abandoned, a replay would take the gap for a loss.
+    const previousId = findCaller(snapshot, this.#env.self)?.id ?? 0;
+    const calls: LoggedCall[] = [];
+    for (const pending of this.#unsaved) {
+      const run = firstRuns.get(pending.call);
+      if (!run) continue;
+      pending.savedTime = run.time;
+      const from = { ...run.from, user: this.#userOf(pending) };
+      // The call can still be sent, and `run.time` may be ahead of the clock of the host that gets it (R8).
+      const sentAt = Math.min(snapshot.time, pending.firstSend?.time ?? Infinity);
+      calls.push({ ...pending.call, ...run, from, sentAt, previousId, isWaiting: true });
+    }
+    this.#waiting.add(calls);
+    if (!this.#waiting.isStale) return;
+    if (this.published) return this.#save(snapshot);
+    // Without taking over their calls, this copy could not replace the inherited ones, and every reload
+    // during a wait would add another.
+    if (this.#copied && this.#copied !== snapshot) this.backlog.inherit(this.#copied);
+    const revision = this.backlog.reconcile(snapshot);
+    this.#save(snapshot);
+    if (revision) this.#reportRevision(revision, snapshot.value);
   }
 
   /** Sends calls only to a ballot that has shown which earlier calls it already contains. */
@@ -176,8 +218,9 @@ export class ActionClient {
       pending.firstSend = { ...firstSend, time: Math.min(firstSend.time, time) };
       // The log would otherwise date the call by its second run. A fork that ran it first and has since
       // forgotten this caller would then take it for a new call, and replay it (R8).
-      const mayHaveRun = this.#mode.keepsLog && pending.firstSend.ballot !== ballot;
-      calls.push(mayHaveRun ? { ...pending.call, sentAt: pending.firstSend.time } : pending.call);
+      const isResent = this.#mode.keepsLog && pending.firstSend.ballot !== ballot;
+      const sentAt = Math.min(pending.firstSend.time, pending.savedTime ?? Infinity);
+      calls.push(isResent || isSaved(pending) ? { ...pending.call, sentAt } : pending.call);
       this.#sentId = pending.call.id;
     }
     const previousId = window[start - 1]?.call.id ?? 0;
@@ -215,7 +258,7 @@ export class ActionClient {
     if (ballot !== this.published?.ballot) return;
     if (id === undefined) this.#fullBallot = ballot;
     const pending = [...this.#pending].find(({ call }) => call.id === id);
-    if (pending) this.#remove(pending).reject(this.#refusalError(pending, reason));
+    if (pending) this.#reject(pending, this.#refusalError(pending, reason));
   }
 
   /** Rejects overdue calls. `explain` returns a sentence about the likely cause. */
@@ -232,7 +275,8 @@ export class ActionClient {
         this.#nextDeadline = Math.min(this.#nextDeadline, pending.deadline);
         continue;
       }
-      const effect = pending.sentAfterIndex === null ? 'did not run' : 'may still take effect';
+      const mayRun = pending.sentAfterIndex !== null || isSaved(pending);
+      const effect = mayRun ? 'may still take effect' : 'did not run';
       const summary = `${this.#describe(pending.call)} timed out after ${pending.timeoutMs / 1000} s`;
       this.#remove(pending).reject(
         new DoyenError('timeout', `${summary} and ${effect}. ${explain()}.`),
@@ -242,11 +286,22 @@ export class ActionClient {
 
   rejectUnsent(error: DoyenError): void {
     for (const pending of this.#pending)
-      if (pending.sentAfterIndex === null) this.#remove(pending).reject(error);
+      if (pending.sentAfterIndex === null) this.#reject(pending, error);
   }
 
   rejectAll(error: DoyenError): void {
-    for (const pending of this.#pending) this.#remove(pending).reject(error);
+    for (const pending of this.#pending) this.#reject(pending, error);
+  }
+
+  #save(snapshot: Snapshot, onSaved?: () => void): void {
+    const { chunks, isReconciled } = this.backlog;
+    this.#copied = snapshot;
+    const backlog = this.#waiting.appendTo(chunks);
+    this.#env.save({ snapshot, backlog, isComplete: isReconciled }, onSaved);
+  }
+
+  get #unsaved(): PendingCall[] {
+    return [...this.#pending].filter((pending) => !isSaved(pending));
   }
 
   /**
@@ -265,8 +320,7 @@ export class ActionClient {
     if (ballot !== this.#fullBallot) return this.backlog.send(ballot);
     // These would wait behind the backlog until they time out.
     for (const pending of this.#pending)
-      if (pending.sentAfterIndex === null)
-        this.#remove(pending).reject(this.#refusalError(pending));
+      if (pending.sentAfterIndex === null) this.#reject(pending, this.#refusalError(pending));
   }
 
   /** Small calls are simply sent again. Large ones are more likely slow than lost, so it asks first. */
@@ -294,12 +348,15 @@ export class ActionClient {
     const outcomes = new Map(record?.outcomes.map((outcome) => [outcome.id, outcome]));
     const settlements: (() => void)[] = [];
     for (const pending of this.#pending) {
-      if (pending.sentAfterIndex === null) break;
-      const { call } = pending;
+      const { call, sentAfterIndex, savedTime } = pending;
       const outcome = outcomes.get(call.id);
       // The call may have run without leaving an outcome: either the record is past it, or the
       // record could have been forgotten since it was sent. Resending would risk a second run (R8).
-      const isDecided = record ? call.id <= record.id : pending.sentAfterIndex < snapshot.horizon;
+      // A saved call need not even have been sent, because a sibling tab can replay it.
+      const mayBeForgotten =
+        (sentAfterIndex ?? Infinity) < snapshot.horizon ||
+        !remembersSince(snapshot, savedTime ?? Infinity);
+      const isDecided = record ? call.id <= record.id : mayBeForgotten;
       if (!isDecided) continue;
       this.#remove(pending);
       this.#retry.restart(Math.min(this.#pendingBytes, MAX_WINDOW_BYTES));
@@ -344,8 +401,16 @@ export class ActionClient {
     return user || this.#env.user;
   }
 
+  #reject(pending: PendingCall, error: DoyenError): void {
+    if (!isSaved(pending)) return this.#remove(pending).reject(error);
+    const message = `${error.message} ${this.#describe(pending.call)} had been saved, so it may still take effect.`;
+    this.#remove(pending).reject(new DoyenError(error.code, message, { cause: error.cause }));
+  }
+
   #remove(pending: PendingCall): Waiter {
-    if (this.#pending.delete(pending)) this.#pendingBytes -= sizeOf(pending.call);
+    if (!this.#pending.delete(pending)) return pending;
+    this.#pendingBytes -= sizeOf(pending.call);
+    if (isSaved(pending)) this.#waiting.remove(pending.call.id);
     return pending;
   }
 
@@ -386,6 +451,8 @@ export class ActionClient {
     return `${this.#env.name}.${name}()`;
   }
 }
+
+const isSaved = ({ savedTime }: PendingCall): boolean => savedTime !== undefined;
 
 const PLANNED_CHANGES: readonly ChangeReason[] = [
   'leave',

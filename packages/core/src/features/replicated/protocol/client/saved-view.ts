@@ -9,7 +9,7 @@ export type ShownCopy = Omit<Saved, 'backlog'> & { readonly backlog: Backlog };
 
 /**
  * What a room shows of its device's copies until it is ready (R36). The protocol never reads it, so
- * showing a copy affects neither who hosts nor what is saved.
+ * showing a copy affects neither who hosts nor which snapshot is saved.
  */
 export class SavedView {
   /** The strongest copy in the current code's version, with the calls that it lacks as its backlog. */
@@ -42,7 +42,9 @@ export class SavedView {
   /** Shows the room's current state instead, while it is older than this page's code (D24). */
   follow(snapshot: Snapshot, definition: Definition): void {
     if (snapshot === this.#original?.snapshot) return;
-    this.#original = { skewMs: 0, ...this.#original, snapshot, backlog: new Backlog(this.#env) };
+    const backlog = this.#original?.backlog ?? new Backlog(this.#env);
+    backlog.reconcile(snapshot);
+    this.#original = { skewMs: 0, ...this.#original, snapshot, backlog };
     this.shown = null;
     this.define(definition);
   }

@@ -27,10 +27,10 @@ export interface Copies {
    */
   peek(isPublic: boolean): Saved[];
   /**
-   * Saves this page's copy, which replaces the copies taken so far unless they are stronger. Saves
-   * during a write share the next one. Never rejects, and waits up to 3 s unless storage is failing.
+   * Saves this page's copy. It replaces the copies taken so far, unless they are stronger or `order` is `null`.
+   * Saves during a write share the next one. Never rejects, and waits up to 3 s unless storage is failing.
    */
-  save(saved: Saved, order?: HistoryOrder): Promise<void>;
+  save(saved: Saved, order?: HistoryOrder | null): Promise<void>;
   /** Saves the last copy again if the wall clock has been set since, which would mislead the next page. */
   correctSkew(skewMs: number): void;
   /** Lets queued writes finish. */
@@ -121,10 +121,10 @@ class DeviceCopies implements Copies {
     return this.#followScope() && (isPublic || this.#scope.isSettled) ? this.#offers.peek() : [];
   }
 
-  save(saved: Saved, order = BY_STAKE): Promise<void> {
+  save(saved: Saved, order: HistoryOrder | null = BY_STAKE): Promise<void> {
     if (this.#followScope()) this.#scope.isBound = true;
     // Decided now, because `saved` lacks the calls of a copy that is taken before the write starts.
-    this.#lastWrite = { saved, replaces: this.#offers.replacedBy(saved, order) };
+    this.#lastWrite = { saved, replaces: order ? this.#offers.replacedBy(saved, order) : [] };
     if (!this.#turns.isClosed) this.#upkeep.start();
     return this.#turns.request({ write: this.#lastWrite });
   }
