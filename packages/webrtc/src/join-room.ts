@@ -97,7 +97,8 @@ export interface Room<State, A = unknown, P = object> extends Replicated<State, 
  *
  * Each device saves the state, so the room outlives its host and its pages. It stays available in a
  * network partition, and replays one side's calls afterward. A replay that conflicts or throws is
- * rejected, so listen for `rollback`. With a `server`, a call that resolves while `status` is `connected` is final.
+ * rejected, so listen for `rollback`. With a `server`, a call that resolves while `status` is `connected` is final,
+ * and `{ final: true }` allows no other result.
  *
  * Pages with different `user`s share no saved copies, and meet only over the network, even in one browser.
  * At logout, call `forgetAll()` from `@doyen/core/replicated`.
@@ -176,7 +177,8 @@ async function whenShown(
   signal?.throwIfAborted();
   const hasCopy = openAsRoom(state, {
     isPublic: secret === undefined,
-    hasServer: server !== undefined && !roomDouble.current,
+    hasServer: server !== undefined,
+    isFake: roomDouble.current !== null,
   });
   const shown = withResolvers<void>();
   let reported = state.progress;

@@ -117,9 +117,12 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
    * Calls an action. The promise resolves once the action is committed and saved, and `value` includes it.
    * Calls wait for `ready()` and for failovers by themselves.
    *
+   * In a room, a call that is still pending after 300 ms is saved on the device. If its page then closes or leaves,
+   * the next one submits it, with the same conflict check as an offline call.
+   *
    * Nothing has changed if a call rejects with the action's own error, or with a {@link DoyenError}
-   * such as `invalid-value`, `too-large`, `invalid-value`, `busy` or `storage-failed`. After `timeout`, `interrupted`,
-   * `left` or an abort, the action takes effect once or never.
+   * such as `invalid-value`, `too-large`, `busy` or `storage-failed`. After `timeout`, `interrupted`, `left`, an abort
+   * or an error that says that the call had been saved, the action takes effect once or never.
    */
   readonly actions = Object.create(null) as BoundActions<A>;
   readonly #driver: ReplicaDriver;
@@ -130,6 +133,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   /** What subscribers were last told. */
   #announced: readonly unknown[] = [];
   #readiness: Deferred<void> | null = null;
+  #allowsFinal = false;
 
   /** @internal Use `replicated()`. */
   constructor(driver: ReplicaDriver) {
@@ -168,7 +172,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     return replica.preview(this.#initial.value as Json) as Immutable<State>;
   }
 
-  /** How many of this page's calls have not settled, plus the calls that it is replaying after a merge. */
+  /** How many of this page's calls have not settled, plus those that it is replaying after a merge or for an earlier page. */
   get pending(): number {
     const { closed, replica } = this.#driver;
     const backlog = (replica.shownCopy ?? replica.client).backlog.calls;
@@ -256,7 +260,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
 
   /**
    * Closes the state and deletes what this device has stored of it. Pending and later
-   * calls reject with `left`. Other members keep the state, and other tabs that have it open save it again.
+   * calls reject with `left`, and no later page submits them. Other members keep the state, and other tabs that have it open save it again.
    * To delete every room at logout, use {@link forgetAll}.
    *
    * @throws {@link DoyenError} `storage-failed` if it could not be deleted. Call it again.
@@ -295,8 +299,9 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   }
 
   /** @internal See `openAsRoom()`. */
-  openAsRoom({ isPublic, hasServer }: RoomTraits): () => boolean {
-    this.#driver.expectsServer = hasServer;
+  openAsRoom({ isPublic, hasServer, isFake = false }: RoomTraits): () => boolean {
+    this.#driver.expectsServer = hasServer && !isFake;
+    this.#allowsFinal = hasServer;
     const { replica } = this.#driver;
     const { client } = replica;
     if (!client.published) client.savedView ??= new SavedView(this.#driver, isPublic);
@@ -323,7 +328,12 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     return new Promise((resolve, reject) => {
       const driver = this.#driver;
       checkOptions(ACTION_RULES, options, `${driver.name}.${name}(input, options)`);
-      const { signal, timeoutMs } = options;
+      const { signal, timeoutMs, final: isFinal = false } = options;
+      if (isFinal && !this.#allowsFinal) {
+        throw new TypeError(
+          `${driver.name}.${name}(): final needs a room with a server. Pass server to joinRoom(), or remove the option.`,
+        );
+      }
       signal?.throwIfAborted();
       if (driver.closed) throw driver.closed;
       const onAbort = (): void => {
@@ -338,6 +348,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
       const abandon = driver.replica.client.submit(createInvocation(driver.name, name, input), {
         timeoutMs: timeoutMs ?? DEFAULT_TIMEOUT_MS,
         isExtensible: timeoutMs === undefined,
+        isFinal,
         resolve: cleanUpAnd((result) => {
           resolve(result);
           this.#mistakes.checkResult(name, result, this.value, changeCount);
@@ -398,6 +409,8 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
 export interface RoomTraits {
   readonly isPublic: boolean;
   readonly hasServer: boolean;
+  /** Under `fakeTabs()`, the host stands in for the server. */
+  readonly isFake?: boolean;
 }
 
 type VersionedValue = { readonly value: unknown; readonly version: number };
@@ -418,4 +431,4 @@ const RULES: Rules<ReplicatedOptions<object, Actions<object>>> = {
   user: NAME,
   persist: BOOLEAN,
 };
-const ACTION_RULES: Rules<ActionOptions> = { signal: SIGNAL, timeoutMs: DURATION };
+const ACTION_RULES: Rules<ActionOptions> = { signal: SIGNAL, timeoutMs: DURATION, final: BOOLEAN };

@@ -43,7 +43,7 @@ export interface ActionContext {
   /** Whether a timer is running the action. */
   readonly isTimer: boolean;
   /**
-   * Whether the call has already run on the other side of a merge, and its caller has had that result.
+   * Whether the call has already run on the other side of a merge, or in the preview of a page that saved it.
    * Throw to reject a call that must not be repeated, even without a conflict.
    */
   readonly isReplay: boolean;
@@ -51,7 +51,7 @@ export interface ActionContext {
   readonly isPreview: boolean;
   /** The users who have the state open, as the member that runs the action sees them now. Sorted. */
   readonly online: readonly string[];
-  /** When the call first ran. It equals `now`, except in a replay. */
+  /** When the call first ran. It equals `now`, except in a replay or a repeated preview. */
   readonly firstRunAt: number;
   /**
    * The state's clock, in milliseconds. It starts at the first leader's `Date.now()`, and never
@@ -145,13 +145,21 @@ export type ReplicatedStatus = 'connecting' | 'connected' | 'provisional';
 
 /** Options for one call of an action. */
 export interface ActionOptions {
-  /** Stops waiting. An action that has already been sent may still take effect. */
+  /** Stops waiting. A call that has already been sent or saved may still take effect. */
   readonly signal?: AbortSignal;
   /**
    * How long to wait for the commit, in milliseconds. Long pauses of this member do not count.
    * @defaultValue 30000, which starts over while a large state or input is making its way over a slow link
    */
   readonly timeoutMs?: number;
+  /**
+   * Whether only the room's `server` may run the call, so that it resolves only with a result that no merge
+   * can undo. It waits while `status` is `connecting`, and is neither saved on the device nor replayed. Once the room
+   * carries on without its server, the call rejects with `interrupted`, and the message says whether it may have run.
+   * Without a `server`, it rejects with a `TypeError`.
+   * @defaultValue false
+   */
+  readonly final?: boolean;
 }
 
 /** The callable form of {@link Actions}: each function takes the input and resolves to the result. */
@@ -170,7 +178,10 @@ export interface RolledBackCall<Name = string, Input = unknown> {
   /** The action's name. */
   readonly name: Name;
   readonly input: Input;
-  /** `rejected`: it had succeeded, but its replay had a conflict or threw. `restored`: the reverse. */
+  /**
+   * `rejected`: it had succeeded, or was still pending when its page closed, but then had a conflict or threw.
+   * `restored`: it had failed, and has now succeeded.
+   */
   readonly fate: 'rejected' | 'restored';
   /** If the fate is `rejected`, a {@link DoyenError} with the code `conflict`, or what the action threw. */
   readonly error: unknown;

@@ -1,4 +1,5 @@
 import { DoyenError } from '../../../../base/error.ts';
+import { SERVER_ID } from '../../../../base/member.ts';
 import { isPoison } from '../../../../base/poison.ts';
 import type { ChangeReason } from '../../../../base/reasons.ts';
 import { deserializeThrown, type Thrown } from '../../../../base/thrown.ts';
@@ -11,6 +12,7 @@ import { MAX_WINDOW_BYTES, type Message, windowOf } from '../messages.ts';
 import type { Mode } from '../modes/mode.ts';
 import { Retry } from '../retry.ts';
 import type { Call, Header, Invocation, LoggedCall, Snapshot } from '../snapshot.ts';
+import { hasVoter } from '../voters.ts';
 import { Backlog, type Revision } from './backlog.ts';
 import type { FirstRun, OwnCall } from './preview.ts';
 import type { SavedView } from './saved-view.ts';
@@ -20,6 +22,8 @@ export interface Waiter {
   readonly timeoutMs: number;
   /** Whether the timeout starts over while a large message is making progress (R32). */
   readonly isExtensible: boolean;
+  /** Whether only the room's server may run the call (D26). */
+  readonly isFinal: boolean;
   resolve(result: unknown): void;
   reject(error: unknown): void;
 }
@@ -197,6 +201,7 @@ export class ActionClient {
   send(coordinator: string | null): void {
     const { published } = this;
     if (!published || ownerOf(published.ballot) !== coordinator) return;
+    if (this.#env.expectsServer && !hasVoter(published.voters, SERVER_ID)) this.#rejectFinal();
     // A new call that overtook an older one of the same caller would keep it from being replayed.
     if (this.backlog.calls.length > 0) return this.#sendBacklog(published.ballot);
     // An upload whose calls have all been abandoned would only hold up later ones.
@@ -300,8 +305,9 @@ export class ActionClient {
     this.#env.save({ snapshot, backlog, isComplete: isReconciled }, onSaved);
   }
 
+  /** The calls that belong in this page's copy, and are not there yet. */
   get #unsaved(): PendingCall[] {
-    return [...this.#pending].filter((pending) => !isSaved(pending));
+    return [...this.#pending].filter((pending) => !isSaved(pending) && !pending.isFinal);
   }
 
   /**
@@ -367,6 +373,16 @@ export class ActionClient {
       });
     }
     return settlements;
+  }
+
+  /** Calls run in order, so a final one that kept waiting for the server would hold up all later ones. */
+  #rejectFinal(): void {
+    for (const pending of this.#pending) {
+      if (!pending.isFinal) continue;
+      const effect = pending.sentAfterIndex === null ? 'did not run' : 'may have run';
+      const message = `${this.#describe(pending.call)} ${effect}: it is final, and this device has lost the room's server. Check the state once status is 'connected', and then call it again if you need to.`;
+      this.#reject(pending, new DoyenError('interrupted', message));
+    }
   }
 
   #rejectPoison(coordinator: string): void {
