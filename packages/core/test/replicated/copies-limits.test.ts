@@ -1,9 +1,11 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { Saved } from '../../src/features/replicated/protocol/snapshot.ts';
 import { type Copies, openCopies } from '../../src/features/replicated/runtime/copies/copies.ts';
 import type { Json } from '../../src/features/replicated/value/json.ts';
+import { MemoryJournals } from '../../src/store/memory-journal.ts';
 import { seededRandom } from '../../src/testing/simulator/sim-random.ts';
 import { drive, simulateMode } from './room.ts';
+import { range } from './story.ts';
 
 const MIB = 1024 * 1024;
 const DAY_MS = 24 * 60 * 60 * 1000;
@@ -36,10 +38,10 @@ async function device(seed = 1) {
   const { featureHost } = sim.node('n1');
   const faults: string[] = [];
   const listener = { onFailure: (code: string) => faults.push(code), onLoaded: () => undefined };
-  const open = async (instance: string) => {
+  const open = async (instance: string, name = 'state') => {
     const copies = openCopies(
       { ...featureHost, instance },
-      { name: 'state', user: undefined },
+      { name, user: undefined },
       listener,
     ) as Copies;
     await drive(sim, copies.load());
@@ -49,10 +51,40 @@ async function device(seed = 1) {
     sim,
     faults,
     open,
+    /** Saves a copy in a page that then closes. */
+    async visit(name: string, saved: Saved) {
+      const copies = await open('visitor', name);
+      await drive(sim, copies.save(saved));
+      await sim.run(100);
+      copies.close();
+    },
+    async sleep(days: number) {
+      sim.pause('n1');
+      await sim.run(days * DAY_MS);
+      sim.resume('n1');
+      await sim.run(1000);
+    },
     save: (copies: Copies, value: Json, count = 0) =>
       drive(sim, copies.save(savedOf(value, count))),
     entries: () => Object.values(sim.store('n1').journals).flat(),
   };
+}
+
+/** Counts the reads and writes of every journal that is opened from now on. */
+function countOperations(): Record<string, number> {
+  const counts: Record<string, number> = {};
+  const { open } = MemoryJournals.prototype;
+  vi.spyOn(MemoryJournals.prototype, 'open').mockImplementation(function (
+    this: MemoryJournals,
+    key,
+    disk = async (_kind, operation) => operation(),
+  ) {
+    return open.call(this, key, (kind, operation) => {
+      counts[kind] = (counts[kind] ?? 0) + 1;
+      return disk(kind, operation);
+    });
+  });
+  return counts;
 }
 
 describe('the journal of saved copies', () => {
@@ -89,10 +121,12 @@ describe('the journal of saved copies', () => {
       const random = seededRandom(seed, 0);
       const pages = [await open('a'), await open('b'), await open('c')];
       let longest = 0;
+      let isEnding = false;
       const work = pages.map(async (copies, page) => {
         for (let count = 1; count <= 300; count += 1) {
-          if (random() < 0.1) await copies.load().then(() => count < 250 && valuesOf(copies));
-          // Others may replace a copy until they stop taking any.
+          // A page that took another's last copy would be right to replace it.
+          isEnding ||= count >= 250;
+          if (random() < 0.1) await copies.load().then(() => isEnding || valuesOf(copies));
           await copies.save(savedOf([page, count, `${count}`.padEnd(2000)], count));
           longest = Math.max(longest, entries().join('').length);
         }
@@ -139,6 +173,16 @@ describe('the journal of saved copies', () => {
     expect(valuesOf(await open('next'))).toEqual(Array.from({ length: 32 }, (_, at) => at + 1));
   });
 
+  it('R28: deletes an unused copy rather than an older one that is used', async () => {
+    const { sim, open, save } = await device();
+    await save(await open('author'), 'document', 1);
+    for (const page of range(32)) {
+      await save(await open(`page-${page}`), page);
+      await sim.run(50);
+    }
+    expect(valuesOf(await open('next'))).toEqual(['document', ...range(32).slice(1)]);
+  });
+
   it('R29: discards a malformed copy once, and keeps the others', async () => {
     const { sim, open, save, faults } = await device();
     await save(await open('good'), 'good');
@@ -150,15 +194,60 @@ describe('the journal of saved copies', () => {
   });
 
   it('R28: the copy of a page that stays open but idle does not expire', async () => {
-    const { sim, open, save } = await device();
+    const { sim, open, save, sleep } = await device();
     await save(await open('idle'), 'idle');
     await sim.run(15_000);
-    for (let count = 0; count < 2; count += 1) {
-      sim.pause('n1');
-      await sim.run(20 * DAY_MS);
-      sim.resume('n1');
-      await sim.run(1000);
-    }
+    await sleep(20);
+    await sleep(20);
     expect(valuesOf(await open('next'))).toEqual(['idle']);
+  });
+
+  it('R28: a copy does not expire while it has calls to submit', async () => {
+    const { open, visit, sleep, entries } = await device();
+    const callers = [{ id: 'a', instance: 'a', user: 'ada' }];
+    const backlog = [{ callers, calls: [{ id: 1, name: 'add', from: 0, time: 0 }] }];
+    await visit('state', { ...savedOf('waiting'), backlog });
+    await sleep(365);
+    await visit('other', savedOf('other'));
+    const next = await open('next');
+    expect(valuesOf(next)).toEqual(['waiting']);
+    next.close();
+
+    await visit('state', savedOf('submitted'));
+    await sleep(31);
+    await visit('other', savedOf('other'));
+    expect(entries().join()).not.toMatch(/waiting|submitted/);
+  });
+
+  it.each([
+    { snapshot: null },
+    { snapshot: { stake: { toString: 1, valueOf: 1 } } },
+    { backlog: null },
+  ])('R28: a malformed copy expires without a fault (%j)', async (fields) => {
+    const { visit, sleep, entries, faults } = await device();
+    await visit('state', { ...savedOf('malformed'), ...fields } as never);
+    await sleep(31);
+    await visit('other', savedOf('other'));
+    expect(entries().join()).not.toContain('malformed');
+    expect(faults).toEqual([]);
+  });
+
+  it('R28a: opening a room takes the same operations beside 500 used rooms as beside none', async () => {
+    const counts = [];
+    for (const roomCount of [1, 500]) {
+      const { sim, visit, sleep } = await device();
+      for (const room of range(roomCount)) await visit(`room-${room}`, savedOf(room, 1));
+      const operations = countOperations();
+      for (const days of [1, 31, 31]) {
+        await sleep(days);
+        await visit('room-0', savedOf('again', 2));
+        await visit(`new-${sim.now}`, savedOf('new', 1));
+        await sim.run(10_000);
+      }
+      counts.push({ ...operations });
+      vi.restoreAllMocks();
+    }
+    expect(counts[0]?.['read']).toBeGreaterThan(0);
+    expect(counts[1]).toEqual(counts[0]);
   });
 });

@@ -15,7 +15,12 @@ function laptop() {
   const list = (id: string, name = 'list', options: { persist?: boolean; version?: number } = {}) =>
     replicated(sim.node(id), name, [] as string[], {
       ...options,
-      actions: { add: (items, item: string) => items.push(item) },
+      actions: {
+        add: (items, item: string) => items.push(item),
+        refuse(_items, _item: string) {
+          throw new Error('Refused');
+        },
+      },
     });
   const start = (id: string, day = 0) =>
     sim.add(id, { device: 'laptop', clock: { jumpMs: day * DAY_MS } });
@@ -28,6 +33,11 @@ function laptop() {
     store,
     stored: () => JSON.stringify(store().journals),
     add: (id: string, item: string, name?: string) => drive(sim, list(id, name).actions.add(item)),
+    /** Leaves the room unused, but with `item` in its log. */
+    refuse: (id: string, item: string, name?: string, version = 0) =>
+      expect(drive(sim, list(id, name, { version }).actions.refuse(item))).rejects.toThrow(
+        'Refused',
+      ),
     async read(id: string, name?: string) {
       await drive(sim, list(id, name).ready());
       await sim.run(1000);
@@ -127,23 +137,50 @@ describe('saved copies', () => {
 });
 
 describe('expiry', () => {
-  it.each([
-    [29, ['old']],
-    [31, []],
-  ])('R28: a room that is opened after %i days has %j', async (day, expected) => {
-    const { sim, start, add, read, stored } = laptop();
+  it('R28: a used room survives ten years, in which other rooms are opened', async () => {
+    const { sim, start, add, read, faults } = laptop();
     start('a');
     await add('a', 'old');
     sim.crash('a');
-    start('b', day);
-    expect(await read('b')).toEqual(expected);
-    expect(stored().includes('\\"old\\"')).toBe(day < 30);
+    start('b', 31);
+    await read('b', 'other');
+    sim.crash('b');
+    start('c', 3650);
+    expect(await read('c')).toEqual(['old']);
+    expect(faults).toEqual([]);
   });
 
-  it('R28: deletes a room that is never opened again', async () => {
-    const { sim, start, add, list, store, faults } = laptop();
+  it('R28: so does the copy of a guest who only watched, and was then left alone', async () => {
+    const { sim, start, add, read } = laptop();
+    sim.add('phone');
     start('a');
-    await add('a', 'old');
+    await read('a');
+    await add('phone', 'old');
+    await sim.run(1000);
+    sim.crash('phone');
+    await sim.run(60_000);
+    sim.crash('a');
+    start('b', 365);
+    expect(await read('b')).toEqual(['old']);
+  });
+
+  it.each([
+    [29, true],
+    [31, false],
+  ])('R28: an unused room that is opened after %i days is kept: %s', async (day, isKept) => {
+    const { sim, start, refuse, read, stored } = laptop();
+    start('a');
+    await refuse('a', 'old');
+    sim.crash('a');
+    start('b', day);
+    await read('b');
+    expect(stored().includes('\\"old\\"')).toBe(isKept);
+  });
+
+  it('R28: deletes an unused room that is never opened again', async () => {
+    const { sim, start, add, refuse, list, store, faults } = laptop();
+    start('a');
+    await refuse('a', 'old');
     sim.crash('a');
     start('b', 31);
     await add('b', 'new', 'other');
@@ -153,24 +190,29 @@ describe('expiry', () => {
     expect(faults).toEqual([]);
   });
 
-  it('R28: deletes only the stale copies of such a room', async () => {
-    const { sim, start, add, list, stored } = laptop();
+  it.each([
+    ['unused', []],
+    ['used', ['day 0']],
+  ])('R28: deletes only the stale copies beside one that is %s', async (kind, kept) => {
+    const { sim, start, add, refuse, list, stored } = laptop();
     start('newer');
-    await drive(sim, list('newer', 'list', { version: 2 }).actions.add('day 0'));
+    if (kind === 'unused') await refuse('newer', 'day 0', 'list', 2);
+    else await drive(sim, list('newer', 'list', { version: 2 }).actions.add('day 0'));
+    await sim.run(1000);
     sim.crash('newer');
     start('older', 20);
-    await add('older', 'day 20');
+    await refuse('older', 'day 20');
     sim.crash('older');
     const visit = async (day: number) => {
       start(`visit-${day}`, day);
       await add(`visit-${day}`, 'x', 'other');
       await sim.run(1000);
       sim.crash(`visit-${day}`);
-      return stored().match(/day \d+/g) ?? [];
+      return new Set(stored().match(/day \d+/g));
     };
-    expect(new Set(await visit(29))).toEqual(new Set(['day 0', 'day 20']));
-    expect(new Set(await visit(31))).toEqual(new Set(['day 20']));
-    expect(await visit(51)).toEqual([]);
+    expect(await visit(29)).toEqual(new Set(['day 0', 'day 20']));
+    expect(await visit(31)).toEqual(new Set([...kept, 'day 20']));
+    expect(await visit(51)).toEqual(new Set(kept));
   });
 });
 

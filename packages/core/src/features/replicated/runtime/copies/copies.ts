@@ -201,6 +201,7 @@ class DeviceCopies implements Copies {
     const { instance } = this.#node;
     const { needsLoad, isRenewal, write } = work;
     if (needsLoad || !journal.isRead) await journal.read();
+    const wasPermanent = journal.isPermanent;
     if (needsLoad) {
       this.#offers.offer(journal.usableCopies(instance));
       const { isClosed, isFailing } = this.#turns;
@@ -215,6 +216,7 @@ class DeviceCopies implements Copies {
     release?.();
     this.#offers.prune(journal.copies);
     await journal.tidy(instance);
+    if (journal.isPermanent !== wasPermanent) await this.#index.reschedule(journal);
   }
 
   /** A tab can come and go while this one is frozen. Only the entries before a write reveal that. */

@@ -11,13 +11,16 @@ import {
 } from './journal.ts';
 import { FORGET_SECONDS, WAIT_SECONDS, within } from './turns.ts';
 
-/** For each journal's key, a time that none of its copies is older than, `NEVER` or `CLEARED`. It also holds `GENERATION`. */
+/**
+ * For each journal's key, a time that none of its expiring copies is older than, `NEVER` if it has no such
+ * copy, or `CLEARED`. It also holds `GENERATION`.
+ */
 type Listing = Map<string, number>;
 /** Sets the time of a key or, with `null`, removes the key. An entry is an array of changes. */
 type Change = [key: string, since: number | null];
 
 /**
- * Lists the journals of copies on a device, so that they expire even if their room is never opened
+ * Lists the journals of copies on a device, so that unused ones expire even if their room is never opened
  * again. A store cannot list its journals, so the index is one itself. It exists only while others do,
  * until `forgetAll()` gives it a generation to remember.
  */
@@ -41,6 +44,18 @@ export class CopiesIndex {
     const listing = await this.#update((known) => (known.has(key) ? null : [key, since]));
     if (generationIn(listing) !== generationOf(key))
       throw new Error('the copies have been deleted');
+  }
+
+  /** Records when a sweep next has to open a journal. It never opens one that has only used copies. */
+  async reschedule(journal: CopiesJournal): Promise<void> {
+    const { key, isPermanent, expiringCopies } = journal;
+    const times = expiringCopies.map(({ savedAt }) => savedAt);
+    const since = isPermanent ? NEVER : Math.min(this.#device.clock.wallNow(), ...times);
+    await this.#update((listing) => {
+      // A journal that has been forgotten meanwhile must not be listed again.
+      const listed = listing.get(key) ?? CLEARED;
+      return listed === CLEARED || listed === since ? null : [key, since];
+    });
   }
 
   /** Starts a generation, and erases the journals of earlier ones that are listed or among `knownKeys`. */
@@ -118,8 +133,7 @@ export class CopiesIndex {
       await journal.read();
       if (journal.isExpired) return await this.delete(key);
       await journal.tidy();
-      const times = [...journal.copies.values()].map(({ savedAt }) => savedAt);
-      await this.#update(() => [key, Math.min(this.#device.clock.wallNow(), ...times)]);
+      await this.reschedule(journal);
     } catch (error) {
       if (!isCorruption(error)) throw error;
       this.#onDamage(error);

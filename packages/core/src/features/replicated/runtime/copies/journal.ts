@@ -12,7 +12,7 @@ import { applyPatch, type Patch } from '../../value/patch.ts';
 export interface Device {
   open(key: string): Journal;
   readonly clock: Clock & { wallNow(): number };
-  /** Whether copies never expire, because the application has chosen where they go (R28). */
+  /** Whether even unused copies never expire, because the application has chosen where they go (R28). */
   readonly isPermanent?: boolean;
 }
 
@@ -97,10 +97,10 @@ export class CopiesJournal {
     const others = [...this.copies.values()].filter(({ page }) => page !== self);
     const kept = others.filter((copy) => !this.#isExpired(copy) && !this.#invalid.has(copy));
     if (kept.length >= MAX_COPIES) {
-      kept.sort((a, b) => b.savedAt - a.savedAt).length = MAX_COPIES - 1;
-      this.#onDamage(
-        new Error(`more than ${MAX_COPIES} pages have a copy, so the oldest is deleted`),
-      );
+      // By age alone, idle tabs of older code could push out the one copy that has the document.
+      kept.sort((a, b) => Number(isUsed(b)) - Number(isUsed(a)) || b.savedAt - a.savedAt);
+      kept.length = MAX_COPIES - 1;
+      this.#onDamage(new Error(`more than ${MAX_COPIES} pages have a copy, so one is deleted`));
     }
     const replaces = others.filter((copy) => !kept.includes(copy)).map(versionOf);
     if (replaces.length > 0) {
@@ -134,8 +134,22 @@ export class CopiesJournal {
     return [...this.copies.values()].every((copy) => this.#isExpired(copy));
   }
 
-  #isExpired({ savedAt }: Copy): boolean {
-    return !this.#device.isPermanent && this.#device.clock.wallNow() - savedAt >= EXPIRY_MS;
+  /** Whether there are copies, and none of them can expire. */
+  get isPermanent(): boolean {
+    return this.copies.size > 0 && this.expiringCopies.length === 0;
+  }
+
+  /** The copies that expire unless they are saved again. */
+  get expiringCopies(): Copy[] {
+    return [...this.copies.values()].filter((copy) => this.#canExpire(copy));
+  }
+
+  #isExpired(copy: Copy): boolean {
+    return this.#canExpire(copy) && this.#device.clock.wallNow() - copy.savedAt >= EXPIRY_MS;
+  }
+
+  #canExpire(copy: Copy): boolean {
+    return !this.#device.isPermanent && !isUsed(copy);
   }
 
   /** Appends an entry, and replays those that came before it. */
@@ -254,6 +268,16 @@ export const isCorruption = (error: unknown): boolean => Object(error).code === 
 
 export function corruption(message: string, cause?: unknown): DoyenError {
   return new DoyenError('storage-corrupt', message, { cause });
+}
+
+/**
+ * Whether a call has ever succeeded in a copy, or it has calls to submit. It may then be the only record
+ * of someone's work (R28). `saved` has not been validated, so it can be any JSON.
+ */
+function isUsed({ saved }: Copy): boolean {
+  const { snapshot, backlog } = Object(saved);
+  const { stake } = Object(snapshot);
+  return (typeof stake === 'number' && stake > 0) || (Array.isArray(backlog) && backlog.length > 0);
 }
 
 const versionOf = ({ page, sequence }: Version): Version => ({ page, sequence });
