@@ -35,11 +35,18 @@ function browser(seed = 1) {
     open,
     stored: () => JSON.stringify(store.journals),
     add: (id: string, item: string, user?: string) => drive(sim, open(id, user).actions.add(item)),
-    forget(override?: (real: Journal) => Partial<Journal>) {
+    /** Stores rooms directly, because opening hundreds would be slow. */
+    async fill(count: number) {
+      const keys = range(count).map((room) => `copies\n0.${room}`);
+      const listing = JSON.stringify(keys.map((key) => [key, 0]));
+      const writes = keys.map((key) => journal(key).append('secret'));
+      await drive(sim, Promise.all([...writes, journal('copies').append(listing)]));
+    },
+    forget(override?: (real: Journal, key: string) => Partial<Journal>) {
       const device = {
         open(key: string) {
           const real = journal(key);
-          return { ...real, ...override?.(real) };
+          return { ...real, ...override?.(real, key) };
         },
         clock: logout.featureHost.engine.host,
       };
@@ -146,6 +153,33 @@ test('R26b: works when the copies have filled the storage', async () => {
   await drive(sim, forget(full));
   await add('tab', 'secret');
   expect(stored()).not.toContain('secret');
+});
+
+test('R26b: deletes 500 rooms from storage that takes 50 ms for each in turn', async () => {
+  const { sim, fill, forget, store, stored } = browser();
+  await fill(500);
+  const { host } = sim.node('logout').engine;
+  let queue = Promise.resolve();
+  let indexWrites = 0;
+  const slow = (real: Journal, key: string) => ({
+    append(entry: string) {
+      if (key === 'copies') indexWrites += 1;
+      queue = queue.then(() => new Promise((resolve) => host.timer(resolve, 50)));
+      return queue.then(() => real.append(entry));
+    },
+  });
+  await drive(sim, forget(slow));
+  expect([Object.keys(store.journals), indexWrites]).toEqual([['copies'], 3]);
+  expect(stored()).not.toContain('0.499');
+});
+
+test('R26b: a room whose storage hangs does not keep the others from being emptied', async () => {
+  const { sim, fill, forget, stored } = browser();
+  await fill(100);
+  const hung = (_real: Journal, key: string) =>
+    key.endsWith('.50') ? { read: () => new Promise<never>(() => undefined) } : {};
+  await expect(drive(sim, forget(hung), 21_000)).rejects.toThrow('did not answer');
+  expect(stored().match(/secret/g)).toHaveLength(1);
 });
 
 test.each(['read', 'write', 'hang'] as const)(

@@ -257,7 +257,7 @@ class DeviceCopies implements Copies {
       this.close();
       // This page may have written while the journal was being erased.
       if (this.#generation !== undefined)
-        this.#index.discard(journalKey(this.#generation, this.#scope.id));
+        this.#index.discard([journalKey(this.#generation, this.#scope.id)]);
       return null;
     }
     this.#generation = generation;

@@ -41,7 +41,7 @@ export class CopiesIndex {
     const { clock, isPermanent } = this.#device;
     // A room without a store can share this index with an `indexedDbStore()`, and would sweep its copies.
     const since = isPermanent ? NEVER : clock.wallNow();
-    const listing = await this.#update((known) => (known.has(key) ? null : [key, since]));
+    const listing = await this.#update((known) => (known.has(key) ? [] : [[key, since]]));
     if (generationIn(listing) !== generationOf(key))
       throw new Error('the copies have been deleted');
   }
@@ -54,75 +54,113 @@ export class CopiesIndex {
     await this.#update((listing) => {
       // A journal that has been forgotten meanwhile must not be listed again.
       const listed = listing.get(key) ?? CLEARED;
-      return listed === CLEARED || listed === since ? null : [key, since];
+      return listed === CLEARED || listed === since ? [] : [[key, since]];
     });
   }
 
   /** Starts a generation, and erases the journals of earlier ones that are listed or among `knownKeys`. */
   forgetAll(knownKeys: readonly string[]): Promise<void> {
-    return twice(() => within(this.#device.clock, FORGET_SECONDS, this.#forgetAll(knownKeys)));
+    return twice(() => this.#forgetAll(knownKeys));
   }
 
-  /** Erases a journal whose generation has ended, in the background. */
-  discard(key: string): void {
-    // No page reads it anymore, and the next sweep tries again.
-    this.#erase(key).catch(() => undefined);
+  /** Erases journals whose generation has ended, in the background. */
+  discard(keys: readonly string[]): void {
+    // No page reads them anymore, and the next sweep tries again.
+    this.#erase(keys).catch(() => undefined);
   }
 
   /** Deletes a journal, and then its listing. */
   async delete(key: string): Promise<void> {
     await this.#use(key, (journal) => journal.delete());
-    await this.#update((listing) => (listing.has(key) ? [key, null] : null));
+    await this.#unlist([key]);
   }
 
   /** Deletes the expired copies of every state but one, whose page does that itself. */
   async sweep(ownKey: string): Promise<void> {
     const errors: unknown[] = [];
-    const listing = await this.#update(() => null);
-    for (const [key, since] of listing) {
-      if (key === ownKey || key === GENERATION) continue;
-      // This completes a forgetAll() whose page closed too early.
-      if (generationOf(key) < generationIn(listing)) this.discard(key);
-      else if (this.#device.clock.wallNow() - since >= EXPIRY_MS)
+    const listing = await this.#update(() => []);
+    const keys = [...listing.keys()].filter((key) => key !== ownKey && key !== GENERATION);
+    const isForgotten = (key: string) => generationOf(key) < generationIn(listing);
+    // This completes a forgetAll() whose page closed too early.
+    if (keys.some(isForgotten)) this.discard(keys.filter(isForgotten));
+    for (const key of keys) {
+      const ageMs = this.#device.clock.wallNow() - (listing.get(key) as number);
+      if (ageMs >= EXPIRY_MS && !isForgotten(key))
         await twice(() => this.#expire(key)).catch((error: unknown) => errors.push(error));
     }
     if (errors.length > 0) throw errors[0];
   }
 
   async generation(): Promise<number> {
-    return generationIn(await this.#update(() => null));
+    return generationIn(await this.#update(() => []));
   }
 
   async #forgetAll(knownKeys: readonly string[]): Promise<void> {
     const { clock } = this.#device;
     let listing: Listing = new Map();
-    const started = this.#update((current) => {
-      listing = current;
-      return [GENERATION, nextGeneration(generationIn(current), clock.wallNow())];
-    });
+    const started = this.#limit(
+      this.#update((current) => {
+        listing = current;
+        return [[GENERATION, nextGeneration(generationIn(current), clock.wallNow())]];
+      }),
+    );
     // Erase even if that fails. Full storage has room for the generation only in the second attempt.
     await Promise.allSettled([within(clock, WAIT_SECONDS, started)]);
     const generation = listing.get(GENERATION) ?? Infinity;
-    const erasures = [...new Set([...knownKeys, ...listing.keys()])]
-      .filter((key) => key !== GENERATION && generationOf(key) < generation)
-      .map((key) => this.#erase(key, listing.get(key) === CLEARED));
-    await Promise.allSettled(erasures);
-    await Promise.all([started, ...erasures]);
+    const keys = [...new Set([...knownKeys, ...listing.keys()])].filter(
+      (key) => key !== GENERATION && generationOf(key) < generation,
+    );
+    await this.#erase(keys, (key) => listing.get(key) === CLEARED);
+    await started;
     // A page that had just removed the last key may have deleted the index, and the generation with it.
-    if ((await this.generation()) < generation) throw new Error('another page deleted the index');
+    if ((await this.#limit(this.generation())) < generation)
+      throw new Error('another page deleted the index');
   }
 
-  /** A frozen tab blocks the deletion of a database that it has open, but not a write that clears it. */
-  async #erase(key: string, isCleared = false): Promise<void> {
-    try {
-      if (!isCleared) await this.#use(key, clear);
-      // Opening it would wait behind the blocked deletion, so the next forgetAll() must know not to.
-      await this.#update(() => [key, CLEARED]);
-    } catch {
-      return this.delete(key);
-    }
-    // It is empty, and stays listed until the deletion has gone through.
-    await within(this.#device.clock, BLOCKED_SECONDS, this.delete(key)).catch(() => undefined);
+  /**
+   * A frozen tab blocks the deletion of a database that it has open, but not a write that clears it.
+   * Each update rewrites the whole index, so an update per journal would take quadratic time.
+   */
+  async #erase(keys: readonly string[], isCleared = (_key: string) => false): Promise<void> {
+    if (keys.length === 0) return;
+    const deleted: string[] = [];
+    const remove = async (key: string) => {
+      await this.#use(key, (journal) => journal.delete());
+      deleted.push(key);
+    };
+    await this.#forEach(keys, async (key) => {
+      if (!isCleared(key)) await this.#use(key, clear).catch(() => remove(key));
+    });
+    const cleared = keys.filter((key) => !deleted.includes(key));
+    // Opening one would wait behind its blocked deletion, so the next forgetAll() must know not to.
+    const marking = this.#update(() => cleared.map((key) => [key, CLEARED]));
+    // From here on, every journal is empty. Whatever fails stays listed, and the next sweep tries again.
+    const { clock } = this.#device;
+    await Promise.allSettled([within(clock, WAIT_SECONDS, marking)]);
+    await this.#forEach(cleared, (key) =>
+      Promise.allSettled([within(clock, BLOCKED_SECONDS, remove(key))]),
+    );
+    await Promise.allSettled([within(clock, BLOCKED_SECONDS, this.#unlist(deleted))]);
+  }
+
+  /** Runs a few tasks at a time. If all started together, each would take as long as all, and time out. */
+  async #forEach(keys: readonly string[], task: (key: string) => Promise<unknown>): Promise<void> {
+    const queue = [...keys];
+    const workers = Array.from({ length: MAX_CONCURRENT_ERASURES }, async () => {
+      for (let key = queue.pop(); key; key = queue.pop()) await this.#limit(task(key));
+    });
+    await Promise.allSettled(workers);
+    await Promise.all(workers);
+  }
+
+  #limit<T>(operation: Promise<T>): Promise<T> {
+    return within(this.#device.clock, FORGET_SECONDS, operation);
+  }
+
+  async #unlist(keys: readonly string[]): Promise<void> {
+    await this.#update((listing) =>
+      keys.filter((key) => listing.has(key)).map((key) => [key, null]),
+    );
   }
 
   async #expire(key: string): Promise<void> {
@@ -143,7 +181,7 @@ export class CopiesIndex {
     }
   }
 
-  #update(decide: (listing: Listing) => Change | null): Promise<Listing> {
+  #update(decide: (listing: Listing) => Change[]): Promise<Listing> {
     return twice(() =>
       this.#use(INDEX_KEY, async (journal) => {
         try {
@@ -172,15 +210,12 @@ async function clear(journal: Journal): Promise<void> {
   await journal.compact(CLEARING_ENTRY);
 }
 
-/** Applies a change, and any that other pages have made meanwhile, to the listing that `decide` was given. */
-async function update(
-  journal: Journal,
-  decide: (listing: Listing) => Change | null,
-): Promise<Listing> {
+/** Applies changes, and any that other pages have made meanwhile, to the listing that `decide` was given. */
+async function update(journal: Journal, decide: (listing: Listing) => Change[]): Promise<Listing> {
   const listing = replay(new Map(), await journal.read());
-  const change = decide(listing);
-  if (!change) return listing;
-  const text = JSON.stringify([change]);
+  const changes = decide(listing);
+  if (changes.length === 0) return listing;
+  const text = JSON.stringify(changes);
   // The last key is removed without an append, which could fail for lack of space.
   if (replay(listing, [text]).size > 0) replay(listing, await journal.append(text));
   // Compacting each time keeps removed keys off the disk.
@@ -212,3 +247,4 @@ const GENERATION = 'generation';
 const CLEARED = -1;
 const NEVER = Number.MAX_SAFE_INTEGER;
 const BLOCKED_SECONDS = 1;
+const MAX_CONCURRENT_ERASURES = 16;
