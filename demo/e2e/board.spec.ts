@@ -96,6 +96,41 @@ test('cursors and drags are live, and a drag outlives the host', async ({ join }
   await expect.poll(() => place(card(eve, 'Launch'))).toBe(destination);
 });
 
+test('a drag of 150 cards is too large for presence, and is still saved', async ({ join }) => {
+  const [ada, bob] = [await join('Ada'), await join('Bob')];
+  const warnings: string[] = [];
+  ada.on('console', (message) => warnings.push(message.text()));
+  // Positions then have fractions, as on most boards. Whole numbers would still fit.
+  await click(ada, 'Zoom Out');
+  await ada.getByRole('button', { name: 'Add a card' }).evaluate(async (button: HTMLElement) => {
+    for (let count = 0; count < 150; count += 1) {
+      button.click();
+      await new Promise(requestAnimationFrame);
+    }
+  });
+  const added = card(ada, 'New card');
+  await expect(added).toHaveCount(150);
+  // Most cards are off the screen, where the mouse cannot reach them.
+  await ada.keyboard.down('ControlOrMeta');
+  await added.evaluateAll((all: HTMLElement[]) => {
+    for (const each of all) each.click();
+  });
+  await ada.keyboard.up('ControlOrMeta');
+  await expect(ada.locator('.react-flow__node.selected')).toHaveCount(150);
+
+  const before = await layout(ada);
+  await added.first().hover();
+  await ada.mouse.down();
+  await ada.mouse.move(400, 400, { steps: 5 });
+  await ada.mouse.up();
+  await shows(ada, 'Saved · Connected');
+  await agree(ada, bob);
+  expect((await layout(bob)).filter((each) => !before.includes(each))).toHaveLength(150);
+  expect(warnings.filter((text) => text.includes('presence.update() skipped'))).toHaveLength(1);
+  await expect(bob.locator('.cursor')).toHaveText(['Ada']);
+  await expect(ada.getByRole('alert')).toBeEmpty();
+});
+
 test('offline edits merge, and no edge outlives its card', async ({ join }) => {
   const [ada, bob] = [await join('Ada'), await join('Bob')];
   for (const [title, x] of [

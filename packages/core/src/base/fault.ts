@@ -34,7 +34,8 @@
  *   `openTimeoutMs`.
  * - `service-slow`: a factory has not resolved after 10 s, or 40% of `openTimeoutMs` if that is longer.
  *   Check what it is waiting for.
- * - `invalid-value`: a published value or an event could not be decoded here, and was dropped. Use plain data.
+ * - `invalid-value`: a published value or an event could not be decoded here, or a presence update was too
+ *   large, so it was dropped. Use plain data, and keep presence within 8 KiB.
  *
  * Replicated states:
  * - `timer-failed`: an action that `call.after()` scheduled threw, and changed nothing. Check the `cause`.

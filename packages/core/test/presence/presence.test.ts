@@ -1,8 +1,10 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { SERVER_ID } from '../../src/base/member.ts';
 import { openPresence } from '../../src/features/presence/presence.ts';
+import { join } from '../../src/index.ts';
 import { PRESENCE_CHANNEL } from '../../src/node/channel.ts';
 import { simulate } from '../../src/testing/index.ts';
+import { memory } from '../../src/transport/memory.ts';
 import { codesOf, leaderOf, range } from '../replicated/story.ts';
 
 type Value = { x: number; note?: unknown };
@@ -107,6 +109,13 @@ it('P2: a lost final value is repaired, reaches a latecomer, and is then left al
   expect(wire.sent).toEqual([]);
 });
 
+it("P1: an older page's value lacks a field that newer code has added", async () => {
+  const { sim } = await room(1);
+  const newer = openPresence(sim.add('n2'), { x: 0, tool: 'pen' }, Promise.resolve('bob'));
+  await sim.run(3000);
+  expect(newer.others.map(({ value }) => value)).toEqual([{ x: 0 }]);
+});
+
 it('P2: a room without presence sends nothing', async () => {
   const { wire, seenBy } = await room(3, { isUsed: false });
   expect([wire.sent, seenBy('n1')]).toEqual([[], []]);
@@ -135,7 +144,6 @@ it('P3a: a page that does not acknowledge is sent less and less', async () => {
 });
 
 it.each([
-  [{ note: 'x'.repeat(8180) }, { code: 'too-large' }],
   [{ note: new Date() }, { code: 'invalid-value' }],
   [{ x: Number.NaN }, { code: 'invalid-value' }],
   ['text', { name: 'TypeError' }],
@@ -144,6 +152,44 @@ it.each([
   const { on } = await room(1);
   expect(() => on('n1').update(changes as Value)).toThrow(expect.objectContaining(error));
   expect(on('n1').value).toEqual({ x: 0 });
+});
+
+it.each([8180, 100_000])(
+  'P4a: skips an update with %i characters, and emits one fault until another fits',
+  async (length) => {
+    const { sim, on, seenBy } = await room(2);
+    const [presence, note] = [on('n1'), 'x'.repeat(length)];
+    for (const x of range(60)) presence.update({ x: x + 1, note });
+    await sim.run(1000);
+    expect([presence.value, seenBy('n2')]).toEqual([{ x: 0 }, ['n1:0']]);
+    expect(codesOf(sim, 'n1', 'fault')).toEqual(['invalid-value']);
+
+    presence.update({ x: 1 });
+    presence.update({ note });
+    await sim.run(1000);
+    expect(seenBy('n2')).toEqual(['n1:1']);
+    expect(codesOf(sim, 'n1', 'fault')).toEqual(['invalid-value', 'invalid-value']);
+  },
+);
+
+it('P4a: a cursor keeps moving between oversized selections, which log one warning', async () => {
+  const node = await join({ cluster: 'editor', transport: memory() });
+  onTestFinished(() => node.leave());
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+  const presence = openPresence<Value>(node, { x: 0 }, Promise.resolve('ada'));
+  for (const x of range(60)) {
+    presence.update({ x });
+    presence.update({ note: range(3000 + x) });
+  }
+  expect(presence.value).toEqual({ x: 59 });
+  expect(warn).toHaveBeenCalledOnce();
+  expect(warn.mock.calls[0]?.[1]).toContain('skipped a change to "note"');
+});
+
+it('P4a: an oversized initial value throws', async () => {
+  const { sim } = await room(1, { isUsed: false });
+  const open = () => openPresence(sim.node('n1'), { note: 'x'.repeat(9000) }, Promise.resolve(''));
+  expect(open).toThrow(expect.objectContaining({ code: 'too-large' }));
 });
 
 it('P4: malformed and flooding messages are dropped', async () => {

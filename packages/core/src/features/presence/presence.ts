@@ -2,7 +2,7 @@ import { equalFlat } from 'lib0/array';
 import { equalityDeep } from 'lib0/function';
 import type { Member } from '../../base/member.ts';
 import { RateLimiter } from '../../base/rate-limiter.ts';
-import { checkValue, FUNCTION } from '../../base/validation.ts';
+import { checkValue, FUNCTION, formatValue } from '../../base/validation.ts';
 import { PRESENCE_CHANNEL } from '../../node/channel.ts';
 import { type EngineEvent, hasEnded } from '../../node/engine.ts';
 import { type Feature, type FeatureHost, isBounce } from '../../node/feature.ts';
@@ -29,8 +29,11 @@ export interface Presence<Value> {
    * Merges top-level fields into this page's value. Call it at any rate: it is sent up to 20 times a second,
    * and less often to more than seven others, through a relay, or above 1 KiB. Needs no `this`.
    *
-   * @throws TypeError if `changes` is not an object, or `DoyenError` `invalid-value` or `too-large` unless the
-   * result is at most 8 KiB of JSON. The value then stays as it was.
+   * An update that would make the value larger than 8 KiB of JSON is skipped. The node then emits one
+   * `invalid-value` fault, and no other until an update has fit.
+   *
+   * @throws TypeError if `changes` is not an object, or `DoyenError` `invalid-value` if it is not JSON. The
+   * value then stays as it was.
    */
   update(changes: Partial<Immutable<Value>>): void;
   /**
@@ -85,6 +88,8 @@ class NodePresence extends EventTarget implements Feature {
   #members: readonly Member[] = [];
   #refreshedAt = -Infinity;
   #isRefreshScheduled = false;
+  /** Whether the last update was too large. */
+  #isSkipping = false;
 
   constructor(node: FeatureHost, user: Promise<string>) {
     super();
@@ -97,10 +102,8 @@ class NodePresence extends EventTarget implements Feature {
   }
 
   readonly update = (changes: object): void => {
-    // Checked by itself too, because spreading would accept a string or a Map.
-    toValue(changes, 'presence.update()');
-    const value = toValue({ ...this.value, ...changes }, 'presence.update()');
-    if (this.value !== NO_VALUE && equalityDeep(value, this.value)) return;
+    const value = this.#merge(changes);
+    if (!value || (this.value !== NO_VALUE && equalityDeep(value, this.value))) return;
     this.value = value;
     if (this.#user !== undefined) this.#publisher.publish(this.#user, value);
   };
@@ -124,6 +127,25 @@ class NodePresence extends EventTarget implements Feature {
     this.#members = members;
     this.#publisher.schedule();
     this.#refresh();
+  }
+
+  /** Returns `null` if the result is too large. That depends on what a user selects, so it must not throw. */
+  #merge(changes: object): JsonObject | null {
+    try {
+      // Checked by itself too, because spreading would accept a string or a Map.
+      toValue(changes, 'presence.update()');
+      const value = toValue({ ...this.value, ...changes }, 'presence.update()');
+      this.#isSkipping = false;
+      return value;
+    } catch (error) {
+      if (Object(error).code !== 'too-large') throw error;
+      if (this.#isSkipping) return null;
+      // Set first, because a listener may call update() again.
+      this.#isSkipping = true;
+      const message = `presence.update() skipped a change to ${formatValue(Object.keys(changes).join(', '))}, which would make the presence larger than 8 KiB. Send less, such as a selection's bounds instead of its items.`;
+      this.#node.fault('invalid-value', message, error);
+      return null;
+    }
   }
 
   #onMessage(from: Member, data: Uint8Array): void {
