@@ -91,7 +91,6 @@ describe.runIf(process.platform === 'linux')('saved copies', { timeout: 120_000 
       await join(tab, { cluster, secret: one });
       await add(tab, 'one');
       expect(await reload(tab, { cluster })).toEqual([]);
-      await add(tab, 'public');
       expect(await reload(tab, { cluster, secret: two })).toEqual([]);
       await add(tab, 'two');
       expect(await reload(tab, { cluster, secret: one, hoursLater: 20 * 24 })).toEqual(['one']);
@@ -99,8 +98,12 @@ describe.runIf(process.platform === 'linux')('saved copies', { timeout: 120_000 
       // One for each room, and their index.
       expect(await databasesIn(tab)).toHaveLength(4);
       await reload(tab, { cluster, secret: one, hoursLater: 31 * 24 });
-      await expect.poll(() => databasesIn(tab), EVENTUALLY).toHaveLength(2);
+      await expect.poll(() => databasesIn(tab), EVENTUALLY).toHaveLength(3);
       expect(await valueIn(tab)).toEqual(['one', 'again']);
+      expect(await reload(tab, { cluster, secret: two, hoursLater: 365 * 24 })).toEqual(['two']);
+      expect(await reload(tab, { cluster, hoursLater: 365 * 24 })).toEqual([]);
+      await add(tab, 'public');
+      expect(await reload(tab, { cluster, secret: createSecret() })).toEqual([]);
     });
 
     it('R26: forget() and persist: false leave no database, and a sibling carries on', async () => {
