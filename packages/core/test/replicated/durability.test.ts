@@ -136,6 +136,23 @@ describe('voters', () => {
     expect(await add('n1', 'last')).toBe(4);
   });
 
+  // With seeds 6 and 61, the first call commits in the joint step, so one call would not be enough.
+  test.each([1, 2, 6, 61])(
+    'R6: can lose the next store once the last has its role and two successful calls (%i)',
+    async (seed) => {
+      const { sim, list, add } = await room('quorum', { seed });
+      sim.net.latency([20, 200]);
+      sim.net.loss(0.1);
+      await add('n1', 'a');
+      for (const id of seed % 2 ? [...sim.ids].reverse() : sim.ids) {
+        list(sim.restart(id, { amnesia: true }).id);
+        await sim.runUntil(() => sim.node(id).voters.role === 'voter');
+        for (const _ of range(2)) await add(id, id);
+      }
+      expect(await add('n1', 'last')).toBe(8);
+    },
+  );
+
   test('R6: can be switched off as soon as remove() resolves', async () => {
     const { sim, add, leader, followers } = await room('quorum');
     for (const id of followers) {
