@@ -190,6 +190,15 @@ it("D24: an older page's call outlasts a deploy", async () => {
   expect(await drive(sim, host)).toBe(SERVER_ID);
 });
 
+it('R28: a copy does not expire if only the server has run its calls', async () => {
+  const { sim, open } = await busyCinema();
+  for (const id of sim.ids) sim.crash(id);
+  await sim.run(365 * 24 * 60 * 60 * 1000);
+  const bob = open('bob');
+  await sim.run(100);
+  expect(bob.value).toEqual({ old: 'ann' });
+});
+
 it('D22: a crowd on a slow network does not take an outage for congestion', async () => {
   const { sim, open, ann } = await busyCinema();
   for (const at of range(8)) open(`guest${at}`);
