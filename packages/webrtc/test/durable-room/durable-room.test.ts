@@ -118,6 +118,8 @@ test.concurrent('D5: a Worker that was rolled back does not serve an empty room'
   const signal = AbortSignal.timeout(9000);
   await expect(edge.visit('bob', { signal })).rejects.toMatchObject({ name: 'TimeoutError' });
   expect(await edge.ask('errors')).toContain('outdated-version');
+  await edge.deploy({ VERSION: '2' });
+  expect(`${(await edge.visit('bob', { version: 2 })).value}`).toBe('ANN');
 });
 
 test.concurrent('D2: a visitor during an outage is provisional, and the object catches up', async (context) => {
