@@ -45,6 +45,20 @@ describe.each(MODES)('%s', (mode) => {
     expect(seen).toEqual(['ab', 'b', '']);
   });
 
+  test('R22: preview no longer has a call when it rejects, so an editor can reset from it', async () => {
+    const { sim, list, leader, followers } = await room(mode);
+    const replica = list(followers[0]);
+    const { claim, add } = list(leader).actions;
+    void Promise.all([claim('a'), add('b')]);
+    const previews = [replica.actions.claim('b'), replica.actions.add('c', { timeoutMs: 1 })].map(
+      (call) => call.catch(() => replica.preview),
+    );
+    expect(replica.preview).toEqual(['b', 'c']);
+    const [thrown, timedOut] = await drive(sim, Promise.all(previews));
+    expect((thrown as string[]).slice(0, 2)).toEqual(['a', 'b']);
+    expect(timedOut).not.toContain('c');
+  });
+
   test('R22: preview changes only with a change event, also before the state is ready', async () => {
     const sim = simulateMode(mode);
     const actions = {
