@@ -1,6 +1,7 @@
+import { buffer } from 'node:stream/consumers';
 import { transform } from 'esbuild';
 import type { Page } from 'playwright-core';
-import { beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import {
   EVENTUALLY,
   setUpChromium,
@@ -112,6 +113,30 @@ test("the guide's progress bar fills while a guest downloads, and then disappear
   await expect.poll(() => guest.locator('progress').isHidden(), EVENTUALLY).toBe(true);
   const shown = await guest.evaluate<number[]>('app.output');
   expect([shown.some((value) => value > 0 && value < 1), shown.at(-1)]).toEqual([true, 1]);
+});
+
+test("the guide's board takes photos that exceed both size limits", async () => {
+  const uploads: Buffer[] = [];
+  const storage = await Site.listen(async (request, response) => {
+    const body = await buffer(request);
+    response.writeHead(body.length > 0 ? 200 : 400, { 'access-control-allow-origin': '*' });
+    response.end(`/images/${uploads.push(body)}`);
+  });
+  onTestFinished(() => storage.close());
+  const board = [
+    "document.body.innerHTML = '<progress></progress>';",
+    guide('// board.ts').replace('/images', `${storage.origin}/images`),
+    'Object.assign(globalThis, { board, addImage });',
+  ];
+  const [artist, viewer] = [await run('artist', ...board), await run('viewer', ...board)];
+  const addPhoto = (bytes: number) =>
+    artist.evaluate(`addImage(new File([new Uint8Array(${bytes})], 'photo.jpg'))`);
+  const sizes = Array.from({ length: 10 }, (_, at) => 5_000_000 + at);
+  for (const bytes of sizes) await addPhoto(bytes);
+  expect(uploads.map(({ length }) => length)).toEqual(sizes);
+  await expect(addPhoto(0)).rejects.toThrow('status 400');
+  const urls = sizes.map((_, at) => `/images/${at + 1}`);
+  await expect.poll(() => viewer.evaluate('board.value.images'), EVENTUALLY).toEqual(urls);
 });
 
 test("the guide's rooms survive a signaling restart, and a reload of everyone while offline", async () => {
