@@ -1,6 +1,7 @@
 import { useLeader, usePresence } from '@doyen/react';
 import { useViewport, ViewportPortal } from '@xyflow/react';
 import { type CSSProperties, useState } from 'react';
+import { saveName } from './saved-name.ts';
 import type { Board } from './use-flow.ts';
 
 /** Sets `--color` to a person's color, which is dark enough for white text. */
@@ -45,7 +46,7 @@ export function People({ board }: { board: Board }) {
   const rename = (typed: string) => {
     setName(typed);
     presence.update({ name: typed.trim() || 'Anonymous' });
-    sessionStorage.setItem('board-name', presence.value.name);
+    saveName(presence.value.name);
   };
   const badge = (id: string) => id === host?.id && <span className="badge leader">Host</span>;
   return (
