@@ -1,27 +1,44 @@
-import type { Locator, Page } from '@playwright/test';
+import { createSecret } from '@doyen/webrtc';
+import type { BrowserContext, Locator, Page } from '@playwright/test';
 import { expectAccessible } from './accessibility.ts';
 import { test as base, expect } from './browsers.ts';
 
-/** `join()` opens the board on a new device. Guests follow the first person's invitation. */
-const test = base.extend<{ join: (name: string) => Promise<Page> }>({
-  join: async ({ browser, demo }, use) => {
-    const pages: Page[] = [];
+interface Fixtures {
+  /** Returns a new device with one blank tab. */
+  device: () => Promise<Page>;
+  /** Opens the board on a new device. Guests follow the first person's invitation. */
+  join: (name: string) => Promise<Page>;
+  /** The board's address without a secret, which starts a new board. */
+  home: string;
+}
+
+const test = base.extend<Fixtures>({
+  device: async ({ browser }, use) => {
+    const contexts: BrowserContext[] = [];
     const errors: Error[] = [];
-    let url = new URL(`http://localhost:${demo.port}/board.html`);
+    await use(async () => {
+      const context = await browser.newContext({ viewport: { width: 1100, height: 800 } });
+      contexts.push(context);
+      context.on('weberror', (event) => errors.push(event.error()));
+      return context.newPage();
+    });
+    for (const context of contexts) await context.close();
+    expect(errors).toEqual([]);
+  },
+  home: ({ demo }, use) => use(`http://localhost:${demo.port}/board.html`),
+  join: async ({ device, home }, use) => {
+    let count = 0;
+    let url = new URL(home);
     await use(async (name) => {
-      const page = await browser.newPage({ viewport: { width: 1100, height: 800 } });
-      pages.push(page);
-      page.on('pageerror', (error) => errors.push(error));
+      const page = await device();
       await page.goto(url.href);
       await page.getByLabel('Your name').fill(name);
-      await expect(page.locator('.people li')).toHaveCount(pages.length);
+      await expect(page.locator('.people li')).toHaveCount(++count);
       await shows(page, 'Saved · Connected');
       url = new URL(await page.getByLabel('Invitation link').inputValue());
       url.hostname = 'localhost';
       return page;
     });
-    for (const page of pages) await page.close();
-    expect(errors).toEqual([]);
   },
 });
 
@@ -70,6 +87,24 @@ async function connect(page: Page, source: string, target: string): Promise<void
 async function remove(page: Page, title: string): Promise<void> {
   await card(page, title).click();
   await click(page, 'Delete');
+}
+
+async function isWaiting(page: Page): Promise<void> {
+  await expect(page.getByRole('status')).toContainText('Nobody who has this board is online');
+  await expect(page.getByRole('main').getByRole('button')).toHaveCount(0);
+  await expect(page.locator('.react-flow')).toHaveCount(0);
+}
+
+/** Closes a device's tab, and returns a blank one. */
+async function closeTab(page: Page): Promise<Page> {
+  await page.close();
+  return page.context().newPage();
+}
+
+/** Opens a link as a duplicate of a tab that had yet to seed it. */
+async function openDuplicate(page: Page, link: string): Promise<void> {
+  await page.addInitScript(() => history.replaceState({ unseeded: location.hash.slice(1) }, ''));
+  await page.goto(link);
 }
 
 test('cursors and drags are live, and a drag outlives the host', async ({ join }) => {
@@ -203,4 +238,153 @@ test('the board takes keys, survives a reload, fits a phone and is accessible', 
 test('a truncated invitation to a board says so', async ({ page, demo }) => {
   await page.goto(`http://localhost:${demo.port}/board.html#${'a'.repeat(30)}`);
   await expect(page.getByRole('main')).toContainText('truncated');
+});
+
+test('an invitee waits while nobody is online, also on a later visit, and changes nothing', async ({
+  join,
+  device,
+}) => {
+  let ada = await join('Ada');
+  const link = ada.url();
+  await rename(ada, 'Sketch', 'Drawn by Ada');
+  await remove(ada, 'Launch');
+  await shows(ada, '3 cards, 2 arrows · Saved');
+  const work = await layout(ada);
+  ada = await closeTab(ada);
+
+  let bob = await device();
+  await bob.goto(link);
+  await isWaiting(bob);
+  await bob.reload();
+  await isWaiting(bob);
+  bob = await closeTab(bob);
+  await bob.goto(link);
+  await isWaiting(bob);
+  // Two empty copies outnumber Ada's, and must still lose to it.
+  const eve = await device();
+  await eve.goto(link);
+  await isWaiting(eve);
+
+  await ada.goto(link);
+  for (const page of [ada, bob, eve]) {
+    await expect(page.locator('.people li')).toHaveCount(3);
+    await shows(page, '3 cards, 2 arrows · Saved · Connected');
+    expect(await layout(page)).toEqual(work);
+    await expect(page.getByRole('alert')).toBeEmpty();
+  }
+});
+
+test('a waiting invitee can start a new board, and return to the invitation', async ({
+  device,
+  home,
+}) => {
+  const bob = await device();
+  const link = `${home}#${createSecret()}`;
+  await bob.setViewportSize({ width: 390, height: 844 });
+  await bob.goto(link);
+  await isWaiting(bob);
+  await expectAccessible(bob);
+  expect(await bob.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
+  await bob.getByRole('link', { name: 'Start a new board' }).click();
+  await shows(bob, '4 cards, 3 arrows · Saved');
+  expect(bob.url()).not.toBe(link);
+  await bob.goBack();
+  await isWaiting(bob);
+});
+
+test('a returning device shows its board before it has reached anybody', async ({ join }) => {
+  const [ada, bob] = [await join('Ada'), await join('Bob')];
+  await remove(bob, 'Launch');
+  await shows(bob, '3 cards, 2 arrows · Saved');
+  const link = ada.url();
+  await ada.close();
+  const tab = await closeTab(bob);
+  // With its timers stopped, the page can never conclude that it is alone.
+  await tab.routeWebSocket(/v1/, () => undefined);
+  await tab.clock.install({ time: Date.now() });
+  await tab.clock.pauseAt(Date.now() + 60_000);
+  await tab.goto(link);
+  await shows(tab, '3 cards, 2 arrows · Saved · Reconnecting…');
+});
+
+test('a page that reloads before it has seeded its link seeds that link, and no other', async ({
+  device,
+  home,
+}) => {
+  const ada = await device();
+  // The demo asks for its network address after it has created the link, and before it joins.
+  const asked = new Promise((resolve) => void ada.route('**/network', resolve, { times: 1 }));
+  await ada.goto(home, { waitUntil: 'commit' });
+  await asked;
+  const link = await ada.evaluate(() => location.href);
+  await ada.evaluate((secret) => location.assign(`#${secret}`), createSecret());
+  await isWaiting(ada);
+  await ada.goBack();
+  await shows(ada, '4 cards, 3 arrows · Saved');
+  expect(ada.url()).toBe(link);
+});
+
+test('a creator that has lost its copy does not seed again', async ({ join, home }) => {
+  const ada = await join('Ada');
+  await ada.goto(new URL('/network', home).href);
+  const session = await ada.context().newCDPSession(ada);
+  const { origin } = new URL(home);
+  await session.send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' });
+  await ada.goBack();
+  await isWaiting(ada);
+});
+
+test('a second seed changes nothing, in another tab or on either side of a merge', async ({
+  join,
+  device,
+}) => {
+  let ada = await join('Ada');
+  const link = ada.url();
+  await remove(ada, 'Launch');
+  await shows(ada, '3 cards, 2 arrows · Saved');
+  const twin = await ada.context().newPage();
+  await openDuplicate(twin, link);
+  await shows(twin, '3 cards, 2 arrows · Saved · Connected');
+  await twin.close();
+
+  // The side with fewer calls is replayed: first the duplicate's seed, and then Ada's.
+  for (const added of [0, 8]) {
+    ada = await closeTab(ada);
+    const other = await device();
+    await openDuplicate(other, link);
+    for (let count = 0; count < added; count += 1) await click(other, 'Add a card');
+    await shows(other, `${4 + added} cards, 3 arrows · Saved`);
+    await ada.goto(link);
+    for (const page of [other, ada]) {
+      await shows(page, `${3 + added} cards, 2 arrows · Saved · Connected`);
+      await expect(page.locator('.people li')).toHaveCount(2);
+      await expect(page.getByRole('alert')).toBeEmpty();
+    }
+    await other.close();
+  }
+});
+
+test('where storage throws, a board is seeded, and an invitee still waits for it', async ({
+  device,
+  home,
+}) => {
+  const [ada, bob] = [await device(), await device()];
+  for (const page of [ada, bob])
+    await page.addInitScript(() => {
+      const deny = () => {
+        throw new DOMException('Access is denied.', 'SecurityError');
+      };
+      Object.assign(indexedDB, { open: deny });
+      for (const name of ['localStorage', 'sessionStorage'])
+        Object.defineProperty(globalThis, name, { get: deny });
+    });
+  await ada.goto(home);
+  await ada.getByLabel('Your name').fill('Ada');
+  await shows(ada, '4 cards, 3 arrows · Saved');
+  const link = ada.url();
+  await bob.goto(link);
+  await shows(bob, '4 cards, 3 arrows · Saved');
+  await ada.close();
+  await bob.reload();
+  await isWaiting(bob);
 });

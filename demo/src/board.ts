@@ -1,4 +1,4 @@
-import { secretFromUrl } from '@doyen/webrtc';
+import { boardSecret } from '../../examples/board/board.ts';
 import { mount } from '../../examples/board/main.tsx';
 import { socketUrl } from './address.ts';
 import { nameOf } from './name.ts';
@@ -7,7 +7,7 @@ import { inviteAsNewPlayer } from './view/masthead.ts';
 import { linkForOthers } from './view/private-room.ts';
 
 try {
-  const secret = secretFromUrl();
+  const secret = boardSecret();
   // Not nameLinks(): the other pages would take the secret for a name, and send it to the server.
   inviteAsNewPlayer();
   const invitation = new URL(await linkForOthers());

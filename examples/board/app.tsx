@@ -12,12 +12,7 @@ export type AppProps = Omit<Options, 'cluster'> & { name: string; invitation: st
 
 export function App({ name, invitation, ...settings }: AppProps) {
   const board = useRoom('board', (options) => joinBoard({ ...settings, ...options }, name));
-  if (!board)
-    return (
-      <p className="card notice" role="status">
-        Joining the board…
-      </p>
-    );
+  if (!board?.preview.isSeeded) return <Waiting board={board} />;
   return (
     <>
       <section className="card sheet" aria-label="Shared board">
@@ -35,6 +30,28 @@ export function App({ name, invitation, ...settings }: AppProps) {
       <Invitation link={invitation} />
       <Controls node={board.room.node} hint="Add a person first. The board survives all three." />
     </>
+  );
+}
+
+/** Stands in for a board that this device does not have, so that there is nothing to edit. */
+function Waiting({ board }: { board: Board | null }) {
+  return (
+    <div className="card notice" role="status">
+      {/* A saved copy from an earlier wait is empty too, but somebody may be here by now. */}
+      {board?.isReady && !board.error ? (
+        <>
+          <h2>Nobody who has this board is online</h2>
+          <p className="quiet">
+            Keep this page open, and the board will appear as soon as one of them opens it.
+          </p>
+          <a className="button primary" href={location.pathname + location.search}>
+            Start a new board
+          </a>
+        </>
+      ) : (
+        (board?.error?.message ?? 'Joining the board…')
+      )}
+    </div>
   );
 }
 

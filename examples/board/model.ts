@@ -6,13 +6,14 @@ export type Edge = { source: string; target: string };
 /** By card id. */
 export type Positions = Record<string, Point>;
 
-type State = { cards: Record<string, Card>; edges: Record<string, Edge> };
+export type Content = { cards: Record<string, Card>; edges: Record<string, Edge> };
+export type State = Content & { isSeeded: boolean };
 export type Options = Pick<
   RoomOptions<State, never>,
-  'cluster' | 'secret' | 'signaling' | 'user' | 'wrapTransport'
->;
+  'cluster' | 'server' | 'signaling' | 'user' | 'wrapTransport'
+> & { secret: string };
 
-export const initial: State = {
+export const sample: Content = {
   cards: {
     idea: { title: 'Pitch the idea', position: { x: 130, y: 0 } },
     design: { title: 'Sketch it', position: { x: 0, y: 130 } },

@@ -1,0 +1,7 @@
+// The board's page, with a server in place of signaling. Unlike the demo, it has React's development
+// build, in which StrictMode mounts everything twice.
+import { boardSecret } from '../board.ts';
+import { mount } from '../main.tsx';
+
+const server = String(new URLSearchParams(location.search).get('server'));
+mount(document.body, { secret: boardSecret(), server, name: 'Ada', invitation: location.href });
