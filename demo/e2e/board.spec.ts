@@ -364,6 +364,36 @@ test('a second seed changes nothing, in another tab or on either side of a merge
   }
 });
 
+test('a seed that was saved while it waited runs again after a reload, without a rollback', async ({
+  device,
+  home,
+}) => {
+  const link = `${home}#${createSecret()}`;
+  const first = await device();
+  await first.context().addInitScript(() => {
+    const { add } = IDBObjectStore.prototype;
+    IDBObjectStore.prototype.add = function (value, key) {
+      this.transaction.addEventListener('complete', () => console.info(JSON.stringify(value)));
+      return add.call(this, value, key);
+    };
+  });
+  const saves = (page: Page, text: string) =>
+    page.waitForEvent('console', (message) => message.text().includes(text));
+  await Promise.all([saves(first, 'isSeeded'), first.goto(link)]);
+
+  // The next page has an empty copy to show, but finds no host while signaling is silent.
+  const ada = await closeTab(first);
+  let isSilent = true;
+  await ada.routeWebSocket(/v1/, (socket) => isSilent || socket.connectToServer());
+  await Promise.all([saves(ada, 'Pitch the idea'), openDuplicate(ada, link)]);
+  await expect(ada.getByRole('status')).toHaveText('Joining the board…');
+
+  isSilent = false;
+  await ada.reload();
+  await shows(ada, '4 cards, 3 arrows · Saved · Connected');
+  await expect(ada.getByRole('alert')).toBeEmpty();
+});
+
 test('where storage throws, a board is seeded, and an invitee still waits for it', async ({
   device,
   home,
