@@ -235,7 +235,7 @@ export const PROJECTS = [
   {
     name: 'examples',
     description: 'the examples, end to end',
-    seconds: 650,
+    seconds: 720,
     isRealTime: true,
     programs: [chromium, redis],
     include: ['examples/**/*.test.ts'],
@@ -311,7 +311,7 @@ export const SUITES = [
   {
     name: 'demo',
     description: 'the demo, end to end',
-    seconds: 300,
+    seconds: 350,
     isRealTime: true,
     programs: [chromium],
     // Eight tabs need most of a core just to stay connected. With less, they evict each other.
