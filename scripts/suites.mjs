@@ -64,7 +64,7 @@ export const PROJECTS = [
       'packages/core/test/sim/{random-faults*,regressions}.test.ts',
       'packages/core/test/rules/{busy-work,forgotten,large-clusters,storms}.test.ts',
       'packages/core/test/replicated/{bad-packets,copies-limits,costs,durability,forks,game-guide}.test.ts',
-      'packages/core/test/replicated/{forget-all,limits,log,long-offline,network,server,versions}.test.ts',
+      'packages/core/test/replicated/{forget-all,limits,log,long-offline,network,outages,server,versions}.test.ts',
       'packages/core/test/service/{forged,merge}.test.ts',
       'packages/core/test/shared/{events-failover,random-events}.test.ts',
       'packages/signaling/test/hub-properties.test.ts',

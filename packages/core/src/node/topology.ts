@@ -37,6 +37,15 @@ export interface DevicesTopology {
   scope(): string;
   /** Whether a member is a suspect that has probably crashed (M17) or been suspended (M22). No event reports a change. */
   isLost(instance: string): boolean;
+  readonly heartbeatIntervalMs: number;
+  /** Milliseconds on a clock that stops while this node is paused (M9). */
+  uptime(): number;
+  /** The `uptime()` at which anything last arrived from a current or former member, or `-Infinity`. */
+  heardAt(instance: string): number;
+  /** Whether a member has missed its latest ping. No event reports a change. */
+  isUnanswered(instance: string): boolean;
+  /** Whether a recent pause is all that keeps this node from being a candidate (E8a). */
+  isUnsteady(): boolean;
   /** Whether the transport is still looking for peers or connecting to them. */
   isDiscovering(): boolean;
   /** Whether a member has no direct link yet, but is expected to have one shortly. No event reports a change. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { highestId } from '../../src/index.ts';
 import { drive, listOn, room, simulateMode } from './room.ts';
-import { addMany, healTo, leaderOf, outcomeOf, range, split, watchRollbacks } from './story.ts';
+import { addMany, healTo, leaderOf, range, split, watchRollbacks } from './story.ts';
 import { Wiretap } from './wiretap.ts';
 
 describe('a shrinking room', () => {
@@ -12,6 +12,8 @@ describe('a shrinking room', () => {
       const items: string[] = [];
       for (const round of range(4)) {
         const leads = (id: string) => leaderOf(sim, id) === id;
+        // The room can carry on before it has elected a leader.
+        await sim.runUntil(() => sim.running.some(leads));
         const victim = sim.running.find((id) => leads(id) === (role === 'leader')) as string;
         await add(victim, `before ${round}`);
         sim[fault](victim);
@@ -25,34 +27,34 @@ describe('a shrinking room', () => {
     });
   });
 
-  test('R11: forks immediately when the missing voters have left', async () => {
+  test('R11a: forks immediately when the missing voters have left', async () => {
     const { sim, list } = await room('devices');
     sim.leave('n2');
     sim.leave('n3');
     expect(await drive(sim, list('n1').actions.add('a'), 500)).toBe(1);
   });
 
-  test('R11: forks 3 s after the last answer when half of it is silent', async () => {
+  test('R11a: forks 3 s after the last answer when half of it is silent', async () => {
     const { sim, list } = await room('devices', { nodes: 2 });
-    sim.crash('n1');
-    void list('n2').actions.add('a');
-    const survivor = list('n2');
-    await sim.runUntil(() => sim.node('n2').leadership.isSelf);
+    sim.crash('n2');
+    const survivor = list('n1');
+    void survivor.actions.add('a');
+    await sim.runUntil(() => survivor.status === 'connecting');
     expect(await sim.runUntil(() => survivor.value.length > 0)).toBeCloseTo(3000, -2);
   });
 
-  test.each(['n1', 'n3'])('R11: a minority (%s) waits out a short partition', async (id) => {
-    const { sim, list, add } = await room('devices');
+  test.each(['n1', 'n3'])('R11a: a minority (%s) waits out a short partition', async (id) => {
+    const { sim, list } = await room('devices');
     const rollbacks = watchRollbacks(sim);
     sim.net.partition([[id]]);
     const call = list(id).actions.add('minority');
-    await sim.run(15_000);
-    await add('n2', 'majority');
-    await healTo(sim, ['majority', 'minority']);
-    expect([await call, rollbacks]).toEqual([2, {}]);
+    await sim.run(4000);
+    expect(list(id).value).toEqual([]);
+    await healTo(sim, ['minority']);
+    expect([await call, rollbacks]).toEqual([1, {}]);
   });
 
-  test('R11: a newcomer waits for a suspect instead of creating the state', async () => {
+  test('R11b: a newcomer waits for a suspect instead of creating the state', async () => {
     const { sim, list, add } = await room('devices', { nodes: 1 });
     await add('n1', 'kept');
     sim.add('n2');
@@ -65,7 +67,7 @@ describe('a shrinking room', () => {
     await healTo(sim, ['kept']);
   });
 
-  test('R11: creating the state waits up to 13 s for discovery', async () => {
+  test('R11b: creating the state waits up to 13 s for discovery', async () => {
     const sim = simulateMode('devices', { nodes: 1 });
     Object.assign(sim.node('n1').engine.topology, { isDiscovering: () => true });
     const list = listOn(sim, 'n1');
@@ -117,10 +119,11 @@ describe.each([
     const rollbacks = watchRollbacks(sim);
     sim.net.partition([tabs]);
     const call = list('n1').actions.add('laptop', { timeoutMs: 60_000 });
-    await sim.run(15_000);
+    await sim.run(4900);
     expect(list('n1').value).toEqual([]);
     await add('n3', 'phones');
     await drive(sim, call);
+    expect([list('n1').status, list('n3').status]).toEqual(['provisional', 'connected']);
     await sim.run(10_000);
     await healTo(sim, ['phones', 'laptop']);
     expect(rollbacks).toEqual({});
@@ -198,14 +201,12 @@ test('R13: sides that merge one after another keep every call once', async () =>
 });
 
 describe('what devices do not promise', () => {
-  test('an action is missing until a device that saved it returns, and a lone survivor has to wait', async () => {
+  test('an action is missing until a device that saved it returns', async () => {
     const { sim, list, add } = await room('devices');
     new Wiretap(sim).drop = ({ to }) => to === 'n3';
     await add('n1', 'lost');
     sim.crash('n1');
     sim.crash('n2');
-    const early = list('n3').actions.add('early', { timeoutMs: 15_000 });
-    expect(await drive(sim, outcomeOf(early))).toBe('timeout');
     expect(await add('n3', 'late')).toBe(1);
     list(sim.restart('n1').id);
     await healTo(sim, ['lost', 'late']);

@@ -60,7 +60,11 @@ it.each([
   ['that has been hidden for over 30 s', { hiddenMs: 32_000 }],
   ["while the guest's own signaling does not answer", { hasSignaling: false }],
 ])('M22: a host %s gets the usual time', async (_, options) => {
-  expect(await lock(await roomOf(2), ['n1'], options)).toBeGreaterThan(10_000);
+  const sim = await roomOf(2);
+  const waitedMs = await lock(sim, ['n1'], options);
+  expect(waitedMs).toBeGreaterThan(5000);
+  const remainingMs = await sim.runUntil(() => leaderOf(sim, 'n2') !== 'n1');
+  expect(waitedMs + remainingMs).toBeGreaterThan(10_000);
 });
 
 it.each([

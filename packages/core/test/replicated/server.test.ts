@@ -125,11 +125,11 @@ describe.each([{ hasSignaling: false }, { hasSignaling: true }])('%o', (options)
     }
   });
 
-  it('D22: an outage holds calls for under 10 s, and they are replayed afterward', async () => {
+  it('D22: an outage holds calls for under 7 s, and they are replayed afterward', async () => {
     const { sim, open, ann, bob, cat } = await busyCinema(options);
     sim.crash(SERVER_ID);
     const pages = [ann, bob, cat];
-    await drive(sim, Promise.all(pages.map((page) => page.actions.buy(page.user))), 10_000);
+    await drive(sim, Promise.all(pages.map((page) => page.actions.buy(page.user))), 7000);
     await sim.run(60_000);
     expect(pages.map(({ status }) => status)).toEqual(pages.map(() => 'provisional'));
     expect('bob' in ann.value).toBe(options.hasSignaling);

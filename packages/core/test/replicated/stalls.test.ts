@@ -83,8 +83,11 @@ describe('a member that sends but cannot receive', () => {
     ['quorum()', people(4), { election: () => quorum({ voters }) }],
   ])('M20: loses leadership within 20 s with %s', async (_, pages, options) => {
     const sim = await roomOf(seed, pages, options);
-    const others = deafen(sim, [leaderOf(sim, 'p0')]);
-    expect(await msToCommit(sim, others)).toBeLessThan(18_000);
+    const deaf = leaderOf(sim, 'p0');
+    const others = deafen(sim, [deaf]);
+    const committedMs = await msToCommit(sim, others);
+    const isReplaced = (page: string) => others.includes(leaderOf(sim, page));
+    expect(committedMs + (await sim.runUntil(() => others.every(isReplaced)))).toBeLessThan(18_000);
 
     const replacedAt = sim.now;
     await sim.run(40_000);
@@ -105,9 +108,9 @@ describe('a member that sends but cannot receive', () => {
   it('M17a: loses leadership within 20 s even if it cannot report that', async () => {
     const sim = await roomOf(seed, people(2));
     sim.net.partition([['p0']]);
-    const elapsedMs = await msToCommit(sim, ['p1']);
-    expect(elapsedMs).toBeGreaterThan(12_000);
-    expect(elapsedMs).toBeLessThan(18_000);
+    const elapsedMs = await sim.runUntil(() => leaderOf(sim, 'p1') === 'p1');
+    expect(elapsedMs).toBeGreaterThan(10_000);
+    expect(elapsedMs).toBeLessThan(15_000);
     await expectToHeal(sim, 'p1');
   });
 

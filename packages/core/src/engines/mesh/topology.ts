@@ -4,7 +4,7 @@ import type { ResolvedOptions } from './options.ts';
 import type { Voters } from './voters.ts';
 
 export function topologyOf(
-  { election, store }: ResolvedOptions,
+  { election, store, detection }: ResolvedOptions,
   { machine, host }: Driver,
   voters: Voters,
   scope: () => string,
@@ -27,6 +27,11 @@ export function topologyOf(
     journal: store?.journal?.bind(store) ?? host.deviceJournal,
     scope,
     isLost: (instance) => machine.isLost(instance),
+    heartbeatIntervalMs: detection.heartbeatIntervalMs,
+    uptime: () => machine.uptime(host.now()),
+    heardAt: (instance) => machine.heardAt(instance, host.now()),
+    isUnanswered: (instance) => machine.isUnanswered(instance),
+    isUnsteady: () => machine.election.isUnsteady,
     isDiscovering: () => !machine.isDiscovered,
     isConnecting: (instance) => machine.isConnecting(instance),
     isCutOff: () => machine.isCutOff,

@@ -23,8 +23,10 @@ export const oneAtATime = (faults: readonly Fault[]) => async (world: World) => 
     const possible: Fault[] = ['join', ...(replicas > 1 ? faults : [])];
     if (replicas > 2) possible.push('pause', 'isolate');
     await startStep(world);
-    FAULTS[world.pick(possible)](world);
-    await world.run(3000, 14_000);
+    const fault = world.pick(possible);
+    FAULTS[fault](world);
+    // After a longer gap, the minority would fork (R11), which the profiles of `busyMinority` cover.
+    await world.run(3000, fault === 'isolate' ? 3500 : 14_000);
     net.heal();
     FAULTS.wake(world);
     await world.run(5000);

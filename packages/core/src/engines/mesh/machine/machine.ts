@@ -12,6 +12,7 @@ import {
   handleLinkDown,
   handleLost,
   isInGracePeriod,
+  isUnanswered,
   pollDetector,
 } from './members/detector.ts';
 import { hasMetAll, pollHello, pollSelfUpdate } from './members/gossip.ts';
@@ -266,6 +267,23 @@ export class Machine {
 
   isConnecting(instance: string): boolean {
     return isConnecting(this.#view, instance);
+  }
+
+  /** A clock that stops during this node's stalls (M9). */
+  uptime(now: number): number {
+    return this.#view.stall.uptime(now);
+  }
+
+  /** The uptime at which a current or former member was last heard from. */
+  heardAt(instance: string, now: number): number {
+    const { self, known } = this.#view;
+    if (instance === self.instance) return this.uptime(now);
+    return known.get(instance)?.heardAtUptime ?? -Infinity;
+  }
+
+  isUnanswered(instance: string): boolean {
+    const entry = entryOf(this.#view, instance);
+    return entry !== undefined && isUnanswered(this.#view, entry);
   }
 
   /** Makes members on the same device count once (M10, E16). */

@@ -299,7 +299,7 @@ export class Replica {
     const head = this.#acceptor.history?.head;
     const hasBacklog = backlog.calls.length > 0;
     // Once per poll, and not on demand: code that awaits a call must still see the status that it settled in.
-    this.#mode.poll({ head, version: this.version, unsettled, hasBacklog });
+    this.#mode.poll({ head, version: this.version, unsettled, hasBacklog, leader: this.#leader });
     if (!this.#mode.canCoordinate && this.#committed)
       savedView?.follow(this.#committed, this.#definition);
     const appointed = this.#appointed;
@@ -430,7 +430,16 @@ export class Replica {
         this.#reportVersionError(outdatedError(this.#definition, snapshot.version));
     } else if (code && code !== 'storage-corrupt') this.#requalify();
     this.#inherited = null;
+    this.#noteHungHost(snapshot);
     this.client.publish(snapshot);
+  }
+
+  /** The election reports a hung host too late to keep a looping action from its substitute (R7a). */
+  #noteHungHost({ ballot }: Snapshot): void {
+    const previous = ownerOf(this.client.published?.ballot ?? ballot);
+    if (previous === ownerOf(ballot) || !this.#appointed) return;
+    const host = this.#env.members.find(({ instance }) => instance === previous);
+    if (host?.status === 'suspect') this.client.onLeaderLost(previous, 'silent');
   }
 
   #findSelf(): Member | undefined {

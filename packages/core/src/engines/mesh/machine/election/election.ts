@@ -56,6 +56,11 @@ export abstract class Election {
     return this.current.leader === this.view.self;
   }
 
+  /** Whether a recent stall is all that keeps this node from being a candidate (E8a). */
+  get isUnsteady(): boolean {
+    return this.ineligibility.size === 1 && this.ineligibility.has('stalled');
+  }
+
   /** The members that would preempt this leader if it had no job, best first (J2e). */
   get preemptors(): Preemptor[] {
     return [];

@@ -39,9 +39,13 @@ function isIsolated(view: View, entries: readonly Entry[]): boolean {
 }
 
 export function handleLinkDown(view: View, peer: string, isClean: boolean): void {
+  const wasHealthy = view.links.get(peer)?.misses === 0;
   const instance = closeLink(view, peer);
   const entry = entryOf(view, instance);
   if (!entry || linksOf(view, instance).length > 0) return;
+  // A deploy closes a server's sockets up to a heartbeat after its last message. Counting that second as
+  // silence would leave its visitors too little time to reconnect (D22).
+  if (wasHealthy && isServer(entry)) entry.heardAtUptime = view.stall.uptime(view.now);
   if (view.now < entry.leftAt + LEAVING_MS) return removeMember(view, entry.record, 'leave');
   restartPings(entry.indirect, view.now);
   announce(view, instance);
@@ -181,6 +185,12 @@ function quietAt(view: View, entry: Entry): number {
 function isSilent(view: View, entry: Entry): boolean {
   const hasFailed = linksOf(view, entry.instance).every(({ misses }) => misses >= MAX_MISSES);
   return hasFailed && entry.indirect.misses >= maxIndirectMisses(view, entry);
+}
+
+/** Whether a member has missed its latest ping on every link or, if it has none, through relays. */
+export function isUnanswered(view: View, entry: Entry): boolean {
+  const links = linksOf(view, entry.instance);
+  return links.length > 0 ? links.every(({ misses }) => misses > 0) : entry.indirect.misses > 0;
 }
 
 function maxIndirectMisses(view: View, entry: Entry): number {

@@ -9,6 +9,11 @@ export interface Entry {
   member: Member;
   /** When a message from the member last arrived, over any route. */
   heardAt: number;
+  /**
+   * The same on the clock of `Stall.uptime()`, for `replicated()` (R11). Unlike `heardAt`, it is not
+   * restarted by a probe, and it stays valid after the member has gone.
+   */
+  heardAtUptime: number;
   /** The route through other members. It is idle while a direct link works. */
   readonly indirect: Link;
   /** The key of the link that brought the member's first record. Its peer had heard of the member earlier. */
@@ -68,6 +73,7 @@ export function createEntry(
     // The roster replaces this for all but this node's own entry.
     member: memberOf(record, 'alive', 'self'),
     heardAt: now,
+    heardAtUptime: -Infinity,
     // The next poll decides whether to probe it (M24).
     indirect: { ...createLink('', Infinity, now, record.instance), pingAt: Infinity },
     introducer: '',

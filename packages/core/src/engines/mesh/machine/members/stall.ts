@@ -19,6 +19,8 @@ export class Stall {
   readonly #limitMs: number;
   #inputAt: number;
   #timerAt: number;
+  /** The total length of all stalls so far. */
+  #stalledMs = 0;
   /** Length of the gap before the latest input. */
   gapMs = 0;
   /** Messages received during the last pause may be queued until this time. */
@@ -41,6 +43,11 @@ export class Stall {
     return gapMs > this.#limitMs && gapMs > GRID_SLACK * this.gridMs;
   }
 
+  /** A clock that stops during stalls, including one that no input has ended yet. */
+  uptime(now: number): number {
+    return (this.isOverdue(now) ? this.#inputAt : now) - this.#stalledMs;
+  }
+
   /** The observed throttling period, or 0 unless all recent timers were throttled. */
   get gridMs(): number {
     return Math.min(...this.#spacingsMs);
@@ -57,6 +64,7 @@ export class Stall {
     if (lateMs !== undefined) this.#learnGrid(now, lateMs);
     const isStall = this.isOverdue(now);
     if (gapMs > PAUSE_MS) this.drainedAt = now + DRAIN_MS;
+    if (isStall) this.#stalledMs += gapMs;
     this.gapMs = gapMs;
     this.#inputAt = now;
     return isStall ? gapMs : 0;

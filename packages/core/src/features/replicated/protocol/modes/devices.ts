@@ -7,6 +7,7 @@ import { isRequest, type Message } from '../messages.ts';
 import type { Header, OpenSnapshot } from '../snapshot.ts';
 import { domainsOf, hasVoter, isQuorum, type VoterSet } from '../voters.ts';
 import { compareStakes, type Fork, rankForks } from './forks.ts';
+import { type Hearing, HostWatch } from './host-watch.ts';
 import {
   type Choice,
   isLargeForNetwork,
@@ -18,9 +19,10 @@ import {
 } from './mode.ts';
 
 /** What the membership layer knows beyond the roster. */
-export interface Presence {
+export interface Presence extends Hearing {
   /** Whether a member is suspected, and has probably crashed or been suspended. */
   isLost(instance: string): boolean;
+  isUnsteady(): boolean;
   isDiscovering(): boolean;
   isCutOff(): boolean;
 }
@@ -37,23 +39,35 @@ export abstract class DevicesMode implements Mode {
   readonly firstCallsMs = 50;
   protected readonly env: Environment;
   protected readonly directory: ReplicaDirectory;
+  protected readonly watch: HostWatch;
   readonly #presence: Presence;
   readonly #openedAt: number;
+  #leader: string | null = null;
   #wasCutOff = false;
 
   constructor(env: Environment, directory: ReplicaDirectory, presence: Presence) {
     this.env = env;
     this.directory = directory;
+    this.watch = new HostWatch(env, presence);
     this.#presence = presence;
     this.#openedAt = env.now();
   }
 
   // What depends on whether the room has a server. See `VisitorMode`.
   abstract readonly canCoordinate: boolean;
-  abstract poll(view: ReplicaView): void;
-  abstract appoint(leader: string | null): string | null | undefined;
-  /** Whether to delay a fork in the hope that voters return. */
-  protected abstract readonly awaitsMissingVoters: boolean;
+  /** The member that this device would follow if it could reach everyone. */
+  protected abstract hostUnder(leader: string | null): string | null;
+
+  poll({ head, leader }: ReplicaView): void {
+    this.#leader = leader;
+    this.watch.poll(this.hostUnder(leader), head?.voters ?? []);
+  }
+
+  /** The election can keep a silent leader for 20 s (M10a, M17a), which is too long to wait (R17a). */
+  appoint(leader: string | null): string | null | undefined {
+    if (this.watch.hears(leader)) return undefined;
+    return this.chooseSubstitute(leader) ?? undefined;
+  }
 
   get stallHint(): string {
     return 'Check whether this device can reach the other members';
@@ -74,6 +88,8 @@ export abstract class DevicesMode implements Mode {
    */
   admits(from: string, message: Message, leader: string | null): boolean {
     if (!isRequest(message)) return message.type !== 'refused' || from === ownerOf(message.ballot);
+    const appointed = this.appoint(leader);
+    if (appointed !== undefined) return from === appointed;
     if (from === this.env.self) return true;
     const isSameSide = message.type !== 'prepare' || message.leader === leader;
     return isSameSide && leader !== null && from === this.directory.chooseCoordinator(leader);
@@ -113,6 +129,8 @@ export abstract class DevicesMode implements Mode {
     replicas: readonly string[],
     waitingSince: number,
   ): boolean {
+    // On a slow network, the missing voters may not be suspects yet.
+    if (this.watch.isOutage && !this.watch.hearsQuorum(voters)) return true;
     return !isQuorum(voters, replicas) || this.env.isDue(waitingSince + STALLED_MS);
   }
 
@@ -150,19 +168,22 @@ export abstract class DevicesMode implements Mode {
     // No event reports that a member that is already a suspect now counts as lost.
     if (missing.some(({ status }) => status === 'suspect'))
       env.wakeAt(env.now() + PRESENCE_POLL_MS);
-    const isAnswerExpected = missing.some(({ status }) => status === 'alive');
+    const isAnswerExpected = missing.some(
+      winner ? this.watch.isResponsive : ({ status }) => status === 'alive',
+    );
     // A healthy member that has yet to answer may hold the only copy, or the stronger fork. Without
     // this wait, a newcomer that leads would create the state again from its initial value.
     if (isAnswerExpected && !env.isDue(survey.startedAt + UNRESPONSIVE_MS)) return null;
-    const isConclusive =
-      !this.awaitsMissingVoters || forks.every((fork) => this.#isAccountedFor(fork, reported));
+    // A merge can find voters missing although this member has never lacked a host.
+    const hasWaited = this.watch.isOutage || env.isDue(survey.startedAt + this.watch.outageMs);
+    const isConclusive = hasWaited || forks.every((fork) => this.#isAccountedFor(fork, reported));
     if (!isConclusive && !env.isDue(survey.lastReportAt + PATIENCE_MS)) return null;
     if (winner?.hasQuorum) return { header: winner.header };
 
     const suspects = missing.filter(({ status }) => status === 'suspect');
     const mustWait = winner
-      ? this.awaitsMissingVoters && this.#isOutnumbered(reported, suspects)
-      : suspects.length > 0 || this.#isDiscovering();
+      ? !hasWaited && this.#isOutnumbered(reported, suspects)
+      : suspects.length > 0 || this.#isDiscovering() || !this.watch.hears(this.#leader);
     if (mustWait) return null;
     const awaited = votersOf(winner?.header)
       .filter(([voter]) => !this.directory.hasDeparted(voter))
@@ -173,6 +194,24 @@ export abstract class DevicesMode implements Mode {
 
   hasQuorum(voters: readonly VoterSet[], instances: readonly string[]): boolean {
     return isQuorum(voters, instances);
+  }
+
+  /**
+   * Picks a coordinator without the election. Members that reach each other pick the same one, so they
+   * continue together. The oldest is the most likely to have a copy, and to have waited long enough.
+   */
+  protected chooseSubstitute(leader: string | null): string | null {
+    const { self } = this.env;
+    const candidates = this.env.members
+      .filter((member) => member.candidate && this.watch.isResponsive(member))
+      .sort((a, b) => a.startedAt - b.startedAt)
+      .map(({ instance }) => instance);
+    // A leader that wakes from a pause is no candidate for 10 s, even if it then reaches nobody (E8a).
+    if (this.#presence.isUnsteady()) candidates.push(self);
+    const first = leader && candidates.includes(leader) ? leader : candidates[0];
+    const chosen = first ? this.directory.chooseCoordinator(first) : null;
+    // Following needs no wait, because another device coordinates only once it has waited itself.
+    return chosen === self && !this.watch.isOutage ? null : chosen;
   }
 
   #isGone(instance: string): boolean {
@@ -191,8 +230,8 @@ export abstract class DevicesMode implements Mode {
   }
 
   /**
-   * A minority has probably been cut off, so it waits until the others return or are evicted. If it
-   * forked, it would acknowledge actions during a short outage, which the merge could then reject.
+   * A minority has probably been cut off, so it gives the others the full `outageMs`. If it forked
+   * sooner, it would acknowledge actions during a short outage, which the merge could then reject.
    */
   #isOutnumbered(reported: readonly string[], suspects: readonly Member[]): boolean {
     const here = new Set(reported.map(this.#deviceOf));
@@ -216,7 +255,7 @@ function votersOf(header: Header | undefined): [voter: string, device: string][]
   return header?.voters.flatMap((set) => Object.entries(set)) ?? [];
 }
 
-/** How long to wait for a missing quorum after the last answer. */
+/** How long to wait for a missing quorum after the last answer, at most. */
 const PATIENCE_MS = 3000;
 /** How long to wait for a member that passes health checks but does not answer. */
 const UNRESPONSIVE_MS = 20_000;

@@ -43,6 +43,7 @@ export interface ReplicaView {
   /** The snapshots whose calls settle once this device has saved them. */
   readonly unsettled: readonly Header[];
   readonly hasBacklog: boolean;
+  readonly leader: string | null;
 }
 
 /** Everything that differs between tabs, devices, a room with a server and `quorum()`. */

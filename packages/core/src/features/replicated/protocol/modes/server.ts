@@ -5,7 +5,7 @@ import { compareStamps, NO_STAMP, type Stamp, stampOf } from '../ballot.ts';
 import type { ReplicaDirectory } from '../directory.ts';
 import type { Environment } from '../environment.ts';
 import { type LogRetention, nextChunkOf } from '../log.ts';
-import { isRequest, type Message } from '../messages.ts';
+import type { Message } from '../messages.ts';
 import type { Header, OpenSnapshot, Snapshot } from '../snapshot.ts';
 import { hasVoter, type VoterSet } from '../voters.ts';
 import { DevicesMode } from './devices.ts';
@@ -93,21 +93,20 @@ export class ServerMode implements Mode {
  * as during a rollout (D25). With no server present or expected, this is exactly `DevicesMode`.
  */
 export class VisitorMode extends DevicesMode {
-  /** Since when the server has been suspected or absent, or `Infinity`. */
-  #missingSince = Infinity;
   #isSettling = false;
   /** Why this page can only wait for the server, and when to report that. */
   #wait: { readonly reason: string; reportAt: number } | null = null;
 
-  override poll({ head, version, unsettled, hasBacklog }: ReplicaView): void {
+  override poll(view: ReplicaView): void {
+    super.poll(view);
+    const { head, version, unsettled, hasBacklog } = view;
     const { env } = this;
     this.#isSettling = hasBacklog || unsettled.some(({ voters }) => !isConfirmed(voters));
     if (!env.expectsServer) return;
-    this.#missingSince = this.#server ? Infinity : Math.min(this.#missingSince, env.now());
     // As coordinator, this page would migrate the state or create an empty one (D22a, D24).
     let reason: string | undefined;
     if (head && head.version < version) reason = newerPage(version, head.version);
-    else if (!head && this.#isOutage) reason = NO_COPY;
+    else if (!head && this.watch.isOutage) reason = NO_COPY;
     if (reason !== this.#wait?.reason)
       this.#wait = reason ? { reason, reportAt: env.now() + (head ? REPORT_MS : 0) } : null;
     if (!this.#wait || !env.isDue(this.#wait.reportAt)) return;
@@ -125,21 +124,8 @@ export class VisitorMode extends DevicesMode {
   }
 
   override appoint(leader: string | null): string | null | undefined {
-    const server = this.#server;
-    if (server || !this.env.expectsServer) return server;
-    // A member that has lost most of the others keeps its leader for 20 s (M10a), which is too long to wait.
-    const candidates = this.env.members
-      .filter(({ status, candidate }) => status === 'alive' && candidate)
-      .map(({ instance }) => instance);
-    const first = leader && candidates.includes(leader) ? leader : candidates.sort()[0];
-    const chosen = first ? this.directory.chooseCoordinator(first) : null;
-    // Following needs no wait, because another device coordinates only once it has waited itself.
-    return chosen === this.env.self && !this.#isOutage ? null : chosen;
-  }
-
-  override admits(from: string, message: Message, leader: string | null): boolean {
-    const appointed = isRequest(message) ? this.appoint(leader) : undefined;
-    return appointed === undefined ? super.admits(from, message, leader) : from === appointed;
+    if (!this.env.expectsServer) return this.#server ?? super.appoint(leader);
+    return this.#server ?? this.chooseSubstitute(leader);
   }
 
   override choose(survey: Survey): Choice | null {
@@ -177,21 +163,18 @@ export class VisitorMode extends DevicesMode {
     return isConfirmed(voters) || super.canBeReady(voters);
   }
 
-  /** Every fork loses to the server, so waiting for a majority of devices would make no call safer. */
-  protected override get awaitsMissingVoters(): boolean {
-    return !this.env.expectsServer;
+  /** An outage lasts until the server returns, so devices never wait for a majority of each other (D22). */
+  protected override hostUnder(leader: string | null): string | null {
+    if (this.env.expectsServer) return this.#server ?? null;
+    return this.#server ?? (leader && this.directory.chooseCoordinator(leader));
   }
 
   /** The server's instance, if it is responsive. It has only the room's state, and a node can have others. */
   get #server(): string | undefined {
     const { members, expectsServer } = this.env;
-    const server = members.find(({ id, status }) => id === SERVER_ID && status === 'alive');
+    const server = members.find((each) => each.id === SERVER_ID && this.watch.isResponsive(each));
     const hasState = server && (expectsServer || this.directory.profileOf(server.instance));
     return hasState ? server.instance : undefined;
-  }
-
-  get #isOutage(): boolean {
-    return this.env.isDue(this.#missingSince + OUTAGE_MS);
   }
 }
 
@@ -219,8 +202,6 @@ const NO_COPY =
   "This device has no copy of the room, so it waits for the room's server, which it cannot reach. Check the server URL, the network and the Worker's log";
 const SERVER_VOTERS: VoterSet = { [SERVER_ID]: SERVER_ID };
 const FROM_VISITORS: readonly Message['type'][] = ['calls', 'replay', 'nack', 'fetch-chunk'];
-/** An absence of 3 s, up to 2 s until the next connection attempt, and the time to connect (D22). */
-const OUTAGE_MS = 6000;
 /** A newer page usually finds a newer Worker within this time, which is no fault. */
 const REPORT_MS = 3000;
 /** How long an unused room waits for all of its visitors to say what they have. */
