@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type SimulateOptions, type Simulation, simulate } from '../../src/testing/index.ts';
 import { drive, listOn } from './room.ts';
 import { leaderOf, MiB, range } from './story.ts';
+import { Wiretap } from './wiretap.ts';
 
 /** Opens pages such as `a1` and `a2`, two tabs of device `a`. The first one hosts. */
 async function roomOf(layout: string, options: Partial<SimulateOptions> = {}) {
@@ -109,6 +110,31 @@ describe('a device with a copy carries on within 7 s', () => {
   });
 });
 
+describe('a frozen tab that still answers pings', () => {
+  function freeze(sim: Simulation, page: string): Wiretap {
+    sim.hide(page);
+    sim.node(page).leadership.setCandidacy(false);
+    const wire = new Wiretap(sim);
+    wire.drop = ({ from }) => from === page;
+    return wire;
+  }
+
+  it('R11c: does not delay the successor of a sibling that hangs', async () => {
+    const sim = await roomOf('a1 a2 a3 b1');
+    freeze(sim, 'a3');
+    sim.pause('a1');
+    expect(await msToCommit(sim, ['a2', 'b1'])).toBeLessThan(7000);
+  });
+
+  it('R11c: does not block a host that needs its vote, and catches up afterward', async () => {
+    const sim = await roomOf('a1 a2 b1');
+    const wire = freeze(sim, 'a2');
+    expect(await msToCommit(sim, ['a1', 'b1'])).toBeLessThan(4000);
+    wire.drop = null;
+    await expectToReunite(sim, ['a1', 'b1']);
+  });
+});
+
 describe('a device does not fork early', () => {
   it.each([
     ['a1 b1', 'a1'],
@@ -179,7 +205,7 @@ describe('a device does not fork early', () => {
   });
 });
 
-it('R11b: a substitute without a copy does not create the state', async () => {
+it('R11b: a device without a copy keeps waiting', async () => {
   const sim = await roomOf('a1 b1 c1');
   sim.add('d1');
   await sim.run(4000);

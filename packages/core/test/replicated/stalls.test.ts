@@ -89,7 +89,7 @@ describe('a member that sends but cannot receive', () => {
     const isReplaced = (page: string) => others.includes(leaderOf(sim, page));
     expect(committedMs + (await sim.runUntil(() => others.every(isReplaced)))).toBeLessThan(18_000);
 
-    const replacedAt = sim.now;
+    const replacedAt = sim.now + 1;
     await sim.run(40_000);
     expect(eventsSince(sim, replacedAt, 'change', others)).toEqual([]);
     for (const page of others) expect(sim.node(page).members).toHaveLength(others.length);

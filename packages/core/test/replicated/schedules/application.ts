@@ -155,11 +155,17 @@ export class Application {
     return { signal: controller.signal };
   }
 
-  /** R7a: a call may give up, but only once it has seen two leaders go. */
+  /** R7a: a call may give up, but only once it has seen two hosts go. */
   #isGivenUp({ message }: Error, eventCount: number): boolean {
-    const losses = this.node.events
-      .slice(eventCount)
-      .filter(({ type, previous }) => type === 'change' && previous);
+    const { events, members } = this.node;
+    const recent = events.slice(eventCount);
+    const leaders = recent.flatMap(({ type, previous }) => (type === 'change' && previous) || []);
+    // Among devices, a substitute replaces a suspect without any change of leader (R17a).
+    const suspects = [
+      ...recent.flatMap(({ type, member }) => (SUSPICION_ENDS.includes(type) && member) || []),
+      ...members.filter(({ status }) => status === 'suspect').map(({ id }) => id),
+    ].filter((id) => this.node.engine.topology.kind === 'devices' && !leaders.includes(id));
+    const losses = [...leaders, ...new Set(suspects)];
     // The changes that a lying election invents are not among the node's events.
     return (
       message.includes('was not sent again') && (losses.length >= 2 || this.#world.has('lying'))
@@ -180,6 +186,8 @@ export class Application {
     if (isOutdated || message.includes('did not run')) history.withoutEffect.add(id);
   }
 }
+
+const SUSPICION_ENDS = ['memberalive', 'memberleave'];
 
 interface State {
   version: number;

@@ -78,6 +78,11 @@ export class ReplicaDirectory {
     return this.#env.hasDeparted(instance) || (peer?.profile === null && peer.closedRevision >= 0);
   }
 
+  /** Whether a member's replica has stopped answering probes, although its node may still answer pings. */
+  isHung(instance: string): boolean {
+    return (this.#peers.get(instance)?.missedProbes ?? 0) > HUNG_AFTER_PROBES;
+  }
+
   /** The users with an unsuspected page that has the state. Sorted, and the same array until it changes. */
   get online(): readonly string[] {
     const { members } = this.#env;
@@ -103,6 +108,13 @@ export class ReplicaDirectory {
     for (const peer of this.#peers.values()) peer.greeting = new Retry(this.#env);
   }
 
+  /** Probes a member until it answers. */
+  doubt(instance: string): void {
+    this.#syncMembers();
+    const peer = this.#peers.get(instance);
+    if (peer) peer.missedProbes ||= 1;
+  }
+
   chooseCoordinator(leader: string): string | null {
     // Assume that the leader has the state until it says otherwise. If not, every candidate that
     // opens the state would stand in for one round trip, and its ballot could preempt the leader's.
@@ -110,8 +122,7 @@ export class ReplicaDirectory {
     const versionOf = (instance: string) => this.profileOf(instance)?.version ?? -1;
     let best = leader;
     for (const { instance, status, candidate } of this.#env.members) {
-      const isHung = (this.#peers.get(instance)?.missedProbes ?? 0) > HUNG_AFTER_PROBES;
-      const isAvailable = candidate && status === 'alive' && !isHung;
+      const isAvailable = candidate && status === 'alive' && !this.isHung(instance);
       if (isAvailable && versionOf(instance) > versionOf(best)) best = instance;
     }
     return versionOf(best) < 0 ? null : best;

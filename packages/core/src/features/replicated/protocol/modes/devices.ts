@@ -42,30 +42,37 @@ export abstract class DevicesMode implements Mode {
   protected readonly watch: HostWatch;
   readonly #presence: Presence;
   readonly #openedAt: number;
-  #leader: string | null = null;
+  /** The members that may have been frozen, as of the last poll. */
+  #dormant: readonly string[] = [];
+  #canCoordinate = true;
   #wasCutOff = false;
 
   constructor(env: Environment, directory: ReplicaDirectory, presence: Presence) {
     this.env = env;
     this.directory = directory;
-    this.watch = new HostWatch(env, presence);
+    this.watch = new HostWatch(env, directory, presence);
     this.#presence = presence;
     this.#openedAt = env.now();
   }
 
-  // What depends on whether the room has a server. See `VisitorMode`.
-  abstract readonly canCoordinate: boolean;
-  /** The member that this device would follow if it could reach everyone. */
+  /** The member that this device would follow if it could reach everyone. See `VisitorMode`. */
   protected abstract hostUnder(leader: string | null): string | null;
 
   poll({ head, leader }: ReplicaView): void {
-    this.#leader = leader;
-    this.watch.poll(this.hostUnder(leader), head?.voters ?? []);
+    const { watch } = this;
+    watch.poll(this.hostUnder(leader), head?.voters ?? []);
+    // A substitute without a copy would create the state again, or preempt the ballot that it is downloading from.
+    this.#canCoordinate = head !== undefined || !watch.isOutage || watch.hears(leader);
+    this.#probeDormant();
+  }
+
+  get canCoordinate(): boolean {
+    return this.#canCoordinate;
   }
 
   /** The election can keep a silent leader for 20 s (M10a, M17a), which is too long to wait (R17a). */
   appoint(leader: string | null): string | null | undefined {
-    if (this.watch.hears(leader)) return undefined;
+    if (!this.watch.isOutage || this.watch.hears(leader)) return undefined;
     return this.chooseSubstitute(leader) ?? undefined;
   }
 
@@ -91,6 +98,8 @@ export abstract class DevicesMode implements Mode {
     const appointed = this.appoint(leader);
     if (appointed !== undefined) return from === appointed;
     if (from === this.env.self) return true;
+    // The substitute's wait can end before this member's, and its recovery needs every answer.
+    if (!this.watch.hears(leader) && from === this.chooseSubstitute(leader)) return true;
     const isSameSide = message.type !== 'prepare' || message.leader === leader;
     return isSameSide && leader !== null && from === this.directory.chooseCoordinator(leader);
   }
@@ -129,7 +138,7 @@ export abstract class DevicesMode implements Mode {
     replicas: readonly string[],
     waitingSince: number,
   ): boolean {
-    // On a slow network, the missing voters may not be suspects yet.
+    // The missing voters need not be suspects: the network may be slow, or their pages frozen.
     if (this.watch.isOutage && !this.watch.hearsQuorum(voters)) return true;
     return !isQuorum(voters, replicas) || this.env.isDue(waitingSince + STALLED_MS);
   }
@@ -183,7 +192,7 @@ export abstract class DevicesMode implements Mode {
     const suspects = missing.filter(({ status }) => status === 'suspect');
     const mustWait = winner
       ? !hasWaited && this.#isOutnumbered(reported, suspects)
-      : suspects.length > 0 || this.#isDiscovering() || !this.watch.hears(this.#leader);
+      : suspects.length > 0 || this.#isDiscovering();
     if (mustWait) return null;
     const awaited = votersOf(winner?.header)
       .filter(([voter]) => !this.directory.hasDeparted(voter))
@@ -212,6 +221,19 @@ export abstract class DevicesMode implements Mode {
     const chosen = first ? this.directory.chooseCoordinator(first) : null;
     // Following needs no wait, because another device coordinates only once it has waited itself.
     return chosen === self && !this.watch.isOutage ? null : chosen;
+  }
+
+  /**
+   * Chromium can deliver messages to a frozen page, whose node then answers pings while its replica is
+   * stopped. Recovery would wait 20 s for its vote. Such a page is hidden, and no candidate (R11c).
+   */
+  #probeDormant(): void {
+    const dormant = this.env.members
+      .filter(({ candidate, visibility }) => !candidate && visibility === 'hidden')
+      .map(({ instance }) => instance);
+    for (const instance of dormant)
+      if (!this.#dormant.includes(instance)) this.directory.doubt(instance);
+    this.#dormant = dormant;
   }
 
   #isGone(instance: string): boolean {

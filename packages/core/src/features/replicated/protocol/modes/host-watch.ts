@@ -1,4 +1,5 @@
 import type { Member } from '../../../../base/member.ts';
+import type { ReplicaDirectory } from '../directory.ts';
 import type { Environment } from '../environment.ts';
 import { isQuorum, type VoterSet } from '../voters.ts';
 
@@ -19,13 +20,15 @@ export class HostWatch {
   isOutage = false;
   readonly outageMs: number;
   readonly #env: Environment;
+  readonly #directory: ReplicaDirectory;
   readonly #hearing: Hearing;
   #host: string | null = null;
   /** The uptime at which the state was opened, or a host was last heard from. Updated only when needed. */
   #heardAt: number;
 
-  constructor(env: Environment, hearing: Hearing) {
+  constructor(env: Environment, directory: ReplicaDirectory, hearing: Hearing) {
     this.#env = env;
+    this.#directory = directory;
     this.#hearing = hearing;
     this.#heardAt = hearing.uptime();
     // The last message can come a heartbeat before a gap, and the next one a heartbeat after it.
@@ -50,9 +53,10 @@ export class HostWatch {
     return isQuorum(voters, heard);
   }
 
-  /** Whether a member is neither a suspect nor has failed to answer for `outageMs`. */
+  /** Whether a member is not a suspect, is not hung, and has answered within `outageMs`. */
   readonly isResponsive = ({ instance, status }: Member): boolean =>
     status === 'alive' &&
+    !this.#directory.isHung(instance) &&
     // In a large room, most members are rarely pinged, so silence alone means nothing.
     !(this.#hearing.isUnanswered(instance) && this.#isLongAgo(this.#hearing.heardAt(instance)));
 
@@ -67,6 +71,7 @@ export class HostWatch {
   #quorumHeardAt(voters: readonly VoterSet[]): number {
     const heard = voters
       .flatMap((set) => Object.keys(set))
+      .filter((voter) => !this.#directory.isHung(voter))
       .map((voter) => ({ voter, at: this.#hearing.heardAt(voter) }))
       .sort((a, b) => b.at - a.at);
     const votes: string[] = [];

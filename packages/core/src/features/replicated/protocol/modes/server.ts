@@ -115,7 +115,7 @@ export class VisitorMode extends DevicesMode {
   }
 
   override get canCoordinate(): boolean {
-    return this.#wait === null;
+    return this.env.expectsServer ? this.#wait === null : super.canCoordinate;
   }
 
   override get stallHint(): string {
