@@ -437,7 +437,8 @@ export class Replica {
   /** The election reports a hung host too late to keep a looping action from its substitute (R7a). */
   #noteHungHost({ ballot }: Snapshot): void {
     const previous = ownerOf(this.client.published?.ballot ?? ballot);
-    if (previous === ownerOf(ballot) || !this.#appointed) return;
+    const isSubstitute = previous === this.#leader || this.#appointed;
+    if (previous === ownerOf(ballot) || !isSubstitute) return;
     const host = this.#env.members.find(({ instance }) => instance === previous);
     if (host?.status === 'suspect') this.client.onLeaderLost(previous, 'silent');
   }
