@@ -231,7 +231,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R11: a minority forks without waiting',
     profile: 'devices',
     seed: 16,
-    edits: [[DEVICES, 'this.#isOutnumbered(reported, suspects)', 'false']],
+    edits: [['protocol/modes/host-watch.ts', 'uptime + this.outageMs', 'uptime']],
   },
   {
     name: 'R11: a newcomer does not wait for the state',

@@ -277,7 +277,7 @@ function votersOf(header: Header | undefined): [voter: string, device: string][]
   return header?.voters.flatMap((set) => Object.entries(set)) ?? [];
 }
 
-/** How long to wait for a missing quorum after the last answer, at most. */
+/** How long to wait for a missing quorum after the last answer, unless an outage ends the wait first. */
 const PATIENCE_MS = 3000;
 /** How long to wait for a member that passes health checks but does not answer. */
 const UNRESPONSIVE_MS = 20_000;
