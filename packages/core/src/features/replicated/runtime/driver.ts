@@ -370,17 +370,15 @@ export class ReplicaDriver implements Environment {
   #inheritCopies(hasStopped: (page: string) => boolean): void {
     const { version } = this.replica;
     const { savedView } = this.replica.client;
-    savedView?.offer(
-      this.#savedCopies?.peek(savedView.isPublic).map(withValidCalls) ?? [],
-      this.#definition,
-      this.#mode,
-    );
     let newest = 0;
-    const copies = this.#savedCopies?.take((page, { snapshot }) => {
+    const isEligible = (page: string, { snapshot }: Saved) => {
       newest = Math.max(newest, snapshot.version);
       return snapshot.version <= version && hasStopped(page);
-    });
-    this.replica.inherit(copies?.map((copy) => this.#checkCalls(copy)) ?? []);
+    };
+    const taken = this.#savedCopies?.take(isEligible, savedView?.isPublic) ?? [];
+    const copies = taken.map((copy) => this.#checkCalls(copy));
+    savedView?.offer(copies, this.#definition, this.#mode);
+    this.replica.inherit(copies);
     if (newest <= Math.max(version, this.#skippedVersion) || this.replica.current) return;
     this.#skippedVersion = newest;
     this.fault(

@@ -24,12 +24,10 @@ export class SavedView {
     this.isPublic = isPublic;
   }
 
-  /** Takes the first copies that this code can read, and ignores later ones. */
+  /** Takes the first copies, none of which is newer than the code, and ignores later ones. */
   offer(copies: readonly Saved[], definition: Definition, order: HistoryOrder): void {
     if (this.#original) return;
-    const ranked = copies
-      .filter(({ snapshot }) => snapshot.version <= definition.version)
-      .sort((a, b) => order.compareHistories(a.snapshot, b.snapshot));
+    const ranked = [...copies].sort((a, b) => order.compareHistories(a.snapshot, b.snapshot));
     const best = ranked.at(-1);
     if (!best) return;
     const backlog = new Backlog(this.#env);

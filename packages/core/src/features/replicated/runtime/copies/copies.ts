@@ -19,13 +19,11 @@ import { Upkeep } from './upkeep.ts';
 export interface Copies {
   /** Reads the other pages' copies. Never rejects, and gives up waiting after 3 s. */
   load(): Promise<void>;
-  /** Returns the eligible copies that `load()` has found, each version once. Cheap. */
-  take(isEligible: (page: string, saved: Saved) => boolean): Saved[];
   /**
-   * Returns the copies that have yet to be taken. Unless the room is known to be public, they are held back
-   * while a transport could still declare a secret, because they may be those of another room.
+   * Returns the eligible copies that `load()` has found, each version once. Unless the room is known to be
+   * public, they are held back while a transport could still declare a secret, because they may be those of another room.
    */
-  peek(isPublic: boolean): Saved[];
+  take(isEligible: (page: string, saved: Saved) => boolean, isPublic?: boolean): Saved[];
   /**
    * Saves this page's copy. It replaces the copies taken so far, unless they are stronger or `order` is `null`.
    * Saves during a write share the next one. Never rejects, and waits up to 3 s unless storage is failing.
@@ -110,15 +108,11 @@ class DeviceCopies implements Copies {
     return this.#turns.request({ needsLoad: true });
   }
 
-  take(isEligible: (page: string, saved: Saved) => boolean): Saved[] {
-    if (!this.#followScope() || !this.#scope.isSettled) return [];
+  take(isEligible: (page: string, saved: Saved) => boolean, isPublic = false): Saved[] {
+    if (!this.#followScope() || !(isPublic || this.#scope.isSettled)) return [];
     const copies = this.#offers.take(isEligible);
     this.#scope.isBound ||= copies.length > 0;
     return copies;
-  }
-
-  peek(isPublic: boolean): Saved[] {
-    return this.#followScope() && (isPublic || this.#scope.isSettled) ? this.#offers.peek() : [];
   }
 
   save(saved: Saved, order: HistoryOrder | null = BY_STAKE): Promise<void> {
