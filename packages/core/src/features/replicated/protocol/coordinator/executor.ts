@@ -299,9 +299,12 @@ export class Executor {
    * Whether the caller of a replayed call may not have had its result. Keeping every result would fill
    * the caller table, and push out the outcomes that other callers are waiting for.
    */
-  #mayAwait({ id, from: { instance } }: LoggedCall, record: CallerRecord | undefined): boolean {
+  #mayAwait({ id, from, isWaiting }: LoggedCall, record: CallerRecord | undefined): boolean {
+    const { instance } = from;
     const hasRoom = !record || sizeOf(record.outcomes) <= MAX_ACTION_BYTES;
-    return hasRoom && this.#isPresent(instance) && id > (this.#settledIds.get(instance) ?? 0);
+    // The page of a waiting call may only be frozen, and has never had a result.
+    const mayReturn = isWaiting || this.#isPresent(instance);
+    return hasRoom && mayReturn && id > (this.#settledIds.get(instance) ?? 0);
   }
 
   /** A caller that was only evicted may return and ask for its outcome, so it gets some time. */
