@@ -91,13 +91,17 @@ export class Application {
   }
 
   /** Resolves to whether the call succeeded. */
-  async call(action: 'add' | 'buy' | 'read' | 'fail'): Promise<boolean> {
+  async call(action: 'add' | 'buy' | 'rename' | 'read' | 'fail'): Promise<boolean> {
     const { state, observer } = this;
     const world = this.#world;
     if (!state || this.isServer) return false;
     const id = observer.onCall();
     if (action === 'fail') world.history.withoutEffect.add(id);
     if (action === 'buy') world.history.seats.set(id, Math.floor(world.sim.now / SEAT_MS));
+    if (action === 'rename') world.history.renames.set(id, new Set());
+    // Before it is ready, a page may have no copy to save the call in.
+    if (action !== 'read' && world.has('forking') && state.isReady && !state.isOutdated)
+      this.#watchWaiting(id, state);
     const eventCount = this.node.events.length;
     try {
       const isLarge = action === 'add' && world.has('slow') && world.chance(0.08);
@@ -107,17 +111,32 @@ export class Application {
       const result = state.actions[action](input, this.#callOptions());
       if (action === 'add' && world.chance(0.1)) this.#checkPreview(id);
       const receipt = await result;
+      observer.shown.delete(id);
       observer.onResult(id, receipt);
       if (world.has('server') && state.status === 'connected') observer.onConfirmed(receipt);
       this.successCount += 1;
       return true;
     } catch (error) {
-      if ((error as Error).message === `taken ${id}`) observer.onRefusal(id);
+      const { code, message } = error as Error & { code?: string };
+      if (code !== 'left') observer.shown.delete(id);
+      // A sibling tab has replayed the call.
+      const isConflict = code === 'conflict' && world.history.canConflict(id);
+      if (isConflict) world.history.refused.add(id);
+      if (isConflict || message === `taken ${id}`) observer.onRefusal(id);
       else if (!this.#isGivenUp(error as Error, eventCount)) this.#onError(id, error as Error);
       return false;
     } finally {
       observer.pending.delete(id);
     }
+  }
+
+  /** Counts only the time in which the page runs, and its disk is not stalled. */
+  #watchWaiting(id: string, state: object, remainingMs = 1000): void {
+    const world = this.#world;
+    if (state !== this.state || !this.observer.pending.has(id)) return;
+    if (remainingMs <= 0) return void this.observer.shown.add(id);
+    const passedMs = world.slowPages.has(this.node.instance) ? 0 : 100;
+    world.later(this.node, 100, () => this.#watchWaiting(id, state, remainingMs - passedMs));
   }
 
   #createObserver(): Observer {
@@ -140,8 +159,9 @@ export class Application {
   #work(): void {
     const world = this.#world;
     if (world.phase === 'quiet' || this.node.hasEnded) return;
+    const write = world.has('renaming') ? 'rename' : 'add';
     for (let burst = this.isIdle ? 0 : world.pick([1, 1, 3]); burst > 0; burst--)
-      void this.call(world.pick(['add', 'add', 'add', 'buy', 'buy', 'read', 'fail']));
+      void this.call(world.pick(['add', 'add', write, 'buy', 'buy', 'read', 'fail']));
     world.later(this.node, world.between(10, this.gapMs), () => this.#work());
   }
 
@@ -183,7 +203,8 @@ export class Application {
     const isEvicted = code === 'interrupted' && (world.hasFewRecords || !this.observer.isStrict);
     const isExpected = isEvicted || ['timeout', 'left', ABORTED.code].includes(code);
     history.check(isExpected || isOutdated, 'unexpected-error', `${id} ${message}`);
-    if (isOutdated || message.includes('did not run')) history.withoutEffect.add(id);
+    const isSaved = message.includes('had been saved');
+    if ((isOutdated && !isSaved) || message.includes('did not run')) history.withoutEffect.add(id);
   }
 }
 
@@ -193,6 +214,7 @@ interface State {
   version: number;
   log: string[];
   sold: number[];
+  title: string;
   /** The latest large input. */
   document?: string;
 }
@@ -210,7 +232,7 @@ function openLog(world: World, node: SimNode, version: number) {
     if (hasTimer(id)) call.after(TIMER_MS, 'ring', { id, dueAt: sim.now + TIMER_MS });
     return append(draft, id);
   };
-  const initialValue: State = { version, log: [], sold: [] };
+  const initialValue: State = { version, log: [], sold: [], title: '' };
   return build.replicated(node, 'log', initialValue, {
     version,
     // Large calls replace the document, so two forks that have each made one would conflict (R34).
@@ -222,6 +244,15 @@ function openLog(world: World, node: SimNode, version: number) {
     },
     actions: {
       add,
+      rename(draft, id: string, call: ActionContext) {
+        const { title } = draft;
+        const seen = history.renames.get(id) as Set<string>;
+        draft.title = id;
+        const receipt = add(draft, id, call);
+        if (!call.isReplay) seen.add(title);
+        else if (!seen.has(title)) history.blindOverwrites.add(receipt.entry as string);
+        return receipt;
+      },
       buy(draft, id: string, call: ActionContext) {
         const seat = history.seats.get(id) as number;
         if (draft.sold.includes(seat)) {
@@ -238,7 +269,10 @@ function openLog(world: World, node: SimNode, version: number) {
       },
       read: ({ log }, _id: string): Receipt => ({ index: log.length }),
       fail(draft, id: string, call: ActionContext): Receipt {
-        history.check(!call.isReplay, 'failure-replayed', id);
+        // A call that was saved while it waited has first run in a preview, whose outcome its caller never got.
+        const run = `${id} ${call.firstRunAt}`;
+        if (call.isPreview && !call.isReplay) history.previews.add(run);
+        history.check(!call.isReplay || history.previews.has(run), 'failure-replayed', id);
         append(draft, id);
         throw new Error(`refused ${id}`);
       },

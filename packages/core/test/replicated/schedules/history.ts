@@ -35,6 +35,7 @@ export class History {
     merges: 0,
     rejected: 0,
     restored: 0,
+    orphaned: 0,
     truncated: 0,
   };
   readonly observers: Observer[] = [];
@@ -42,8 +43,14 @@ export class History {
   readonly withoutEffect = new Set<string>();
   /** The seat that each of the calls that can conflict asks for. */
   readonly seats = new Map<string, number>();
-  /** Calls whose action has found its seat taken, on any fork. */
+  /** Calls whose action has found its seat taken, on any fork, or that have had a conflict. */
   readonly refused = new Set<string>();
+  /** The previews of calls that always throw, as `id time`. */
+  readonly previews = new Set<string>();
+  /** For each rename, the titles that it has replaced in a preview or in a run for its own page. */
+  readonly renames = new Map<string, Set<string>>();
+  /** The entries of replayed renames that have replaced any other title. */
+  readonly blindOverwrites = new Set<string>();
   /** Whether the schedule can exceed the log or the caller table. */
   mayTruncate = false;
   /** The longest log that a strict observer has seen. */
@@ -57,12 +64,19 @@ export class History {
     return this.observers.filter((observer) => observer.device === device);
   }
 
+  /** A purchase conflicts if it was saved while its preview found the seat taken (R38a). */
+  canConflict(id: string): boolean {
+    return this.seats.has(id) || this.renames.has(id);
+  }
+
   /** A log has each call at most once, in its caller's order, and one owner for each seat. */
   checkLog(log: Log): void {
     const ids = new Set<string>();
     const seats = new Set<number>();
     const lastNumbers = new Map<string | undefined, number>();
-    for (const id of log.map(idOf)) {
+    for (const entry of log) {
+      const id = idOf(entry);
+      this.check(!this.blindOverwrites.has(entry), 'overwritten', id);
       this.check(!ids.has(id), 'ran-twice', id);
       this.check(!this.withoutEffect.has(id), 'unexpected-effect', id);
       ids.add(id);
@@ -88,6 +102,8 @@ export class Observer {
   log: Log = [];
   /** For each unsettled call, the length of the agreed log when it was made. */
   readonly pending = new Map<string, number>();
+  /** The calls that this page has shown for a second, and whose outcome it has not learned (R38). */
+  readonly shown = new Set<string>();
   readonly #history: History;
   /** Whether each call that has settled with its action's outcome had succeeded. */
   readonly #acknowledged = new Map<string, boolean>();
@@ -181,10 +197,14 @@ export class Observer {
       history.counts[fate] += 1;
       const isOwn = pages.some(({ name }) => id.startsWith(`${name}.`));
       history.check(isOwn, 'wrong-recipient', `${this.name} was told about ${id}`);
+      const { code, message } = Object(error);
+      const isConflict = code === 'conflict' && history.canConflict(id);
+      const hasThrown = message === `refused ${id}`;
+      if (isConflict || hasThrown) history.refused.add(id);
       const isTrue =
-        history.refused.has(id) &&
+        (history.refused.has(id) || history.canConflict(id)) &&
         (ids?.has(id) ?? hasSucceeded) === hasSucceeded &&
-        (hasSucceeded || (error as Error).message === `taken ${id}`);
+        (hasSucceeded || isConflict || hasThrown || message === `taken ${id}`);
       history.check(isTrue, 'wrong-fate', `${id} ${fate}`);
       this.#told.set(id, hasSucceeded);
       this.#notices.add(`${id} ${hasSucceeded}`);
@@ -199,13 +219,14 @@ export class Observer {
     history.check(isPrefix(this.log, preview), 'wrong-preview', `${this.name} lacks its value`);
     const acknowledged = history.mayTruncate ? [] : this.#acknowledged.keys();
     for (const id of [...acknowledged, ...(expected ? [expected] : [])])
-      history.check(ids.has(id) || history.seats.has(id), 'wrong-preview', `${id} is missing`);
+      history.check(ids.has(id) || history.canConflict(id), 'wrong-preview', `${id} is missing`);
   }
 
   /** The device has deleted its copies, and with them the promise to keep these calls. */
   release(): void {
     this.#acknowledged.clear();
     this.#told.clear();
+    this.shown.clear();
   }
 
   /** Every acknowledged call has the outcome that its author knows, or else the author was warned. */
@@ -215,6 +236,11 @@ export class Observer {
     const ids = idsOf(final);
     const pages = history.pagesOf(this.device);
     if (pages.some((page) => page.#isTruncated)) return;
+    history.counts.orphaned += this.shown.size;
+    for (const id of this.shown) {
+      const isReported = pages.some((page) => page.#notices.has(`${id} false`));
+      history.check(ids.has(id) || isReported, 'shown-and-lost', id);
+    }
     for (const [id, hadSucceeded] of this.#acknowledged) {
       const hasSucceeded = ids.has(id);
       history.check(hasSucceeded || history.refused.has(id), 'lost', id);

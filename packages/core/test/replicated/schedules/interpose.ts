@@ -28,7 +28,10 @@ function replaceDisk(world: World, node: SimNode): void {
   };
   const disk: JournalDisk = async (_kind, operation) => {
     const isSlow = !world.script && world.chance(0.03);
-    await access(isSlow ? world.between(50, 600) : world.between(1, 6));
+    if (isSlow) world.slowPages.add(node.instance);
+    await access(isSlow ? world.between(50, 600) : world.between(1, 6)).finally(
+      () => isSlow && world.slowPages.delete(node.instance),
+    );
     const result = operation();
     await access(1);
     return result;

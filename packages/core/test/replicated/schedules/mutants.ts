@@ -490,4 +490,22 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 29,
     edits: [[SERVER, 'order || compareStakes', 'compareStakes']],
   },
+  {
+    name: 'R38: waiting calls are not saved',
+    profile: 'rooms-waiting',
+    seed: 1,
+    edits: [[CLIENT, 'this.#waiting.appendTo(chunks)', 'chunks']],
+  },
+  {
+    name: 'R38a: a saved call gets no conflict check',
+    profile: 'server-waiting',
+    seed: 1,
+    edits: [
+      [
+        'protocol/actions.ts',
+        'if (!execution.fingerprint ||',
+        'if (call.isWaiting || !execution.fingerprint ||',
+      ],
+    ],
+  },
 ];

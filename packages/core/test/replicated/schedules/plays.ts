@@ -14,6 +14,34 @@ export const chaos =
     }
   };
 
+/** A page loses its connection and ends while its calls wait. The others carry on before its device returns. */
+export async function endsWhileWaiting(world: World): Promise<void> {
+  const { sim } = world;
+  for (let count = 0; count < 4; count++) {
+    const page = world.pick(world.running.filter(({ isServer }) => !isServer));
+    const { id } = page.node;
+    await world.runUntil(() => page.state?.isReady ?? false, 20_000);
+    // Sometimes the host still gets the calls, and only its answers are lost.
+    if (world.chance(0.3))
+      for (const from of allBut(world, [id])) sim.net.cut(from, id, { oneWay: true });
+    else sim.net.partition([[id]]);
+    for (const action of ['rename', 'add', 'buy', 'rename'] as const) void page.call(action);
+    await world.run(500, 4000);
+    if (world.chance(0.3) && sim.ids.length < 6) world.addNode(id);
+    await world.run(0, 1000);
+    if (world.chance(0.5)) sim.crash(id);
+    else sim.leave(id);
+    await world.run(1500);
+    if (world.chance(0.6)) sim.net.heal();
+    for (const other of world.running) if (world.chance(0.5)) void other.call('rename');
+    await world.run(0, 10_000);
+    sim.restart(id);
+    await world.run(0, 8000);
+    sim.net.heal();
+    await world.run(0, 5000);
+  }
+}
+
 /** Members fail one at a time, down to the last, or a minority is briefly unreachable. */
 export const oneAtATime = (faults: readonly Fault[]) => async (world: World) => {
   const { net } = world.sim;
@@ -63,9 +91,10 @@ export const busyMinority =
     }
     for (let count = 0; count < flaps; count++) {
       sim.net.join(loner, world.pick(majority));
-      await world.run(100, 2500);
+      await world.run(500, 2500);
       sim.net.partition([minority]);
-      await world.run(1000, 12_000);
+      // After a longer gap, the minority would fork again, and could rightly win with its replays (R11).
+      await world.run(1000, 3000);
     }
     for (const id of majority) {
       sim.net.join(loner, id);

@@ -3,6 +3,7 @@ import {
   briefSplit,
   busyMinority,
   chaos,
+  endsWhileWaiting,
   frozenTab,
   interruptedMerges,
   lastHolder,
@@ -171,6 +172,12 @@ export const PROFILES = {
       6,
     ),
   },
+  'rooms-waiting': { ...room, traits: ['forking', 'renaming'], play: endsWhileWaiting },
+  'rooms-renames': {
+    ...room,
+    traits: ['forking', 'renaming', 'impatient'],
+    play: chaos([...PAGES, ...PARTITIONS, 'isolate', 'deafen'], [2000, 5000], 12),
+  },
   'rooms-nights': { ...room, size: [1, 3], play: nights },
   'rooms-frozen': { ...room, size: [1, 3], play: frozenTab },
   'rooms-merges': { ...room, size: [3, 4], play: interruptedMerges },
@@ -205,6 +212,11 @@ export const PROFILES = {
   'server-outages': {
     ...served,
     play: chaos([...OUTAGES, ...PARTITIONS, 'isolate', 'reload'], [20_000], 10),
+  },
+  'server-waiting': {
+    ...served,
+    traits: ['forking', 'server', 'renaming'],
+    play: endsWhileWaiting,
   },
   'server-disks': {
     ...served,

@@ -42,6 +42,8 @@ type Trait =
   | 'versions'
   /** Bandwidth is limited, and some inputs and the state are large. */
   | 'slow'
+  /** Some calls overwrite one shared field, so they can conflict. */
+  | 'renaming'
   /** Calls are aborted or time out early. */
   | 'impatient';
 
@@ -64,6 +66,8 @@ export class World {
   /** One for every node instance that has ever started. */
   readonly applications: Application[] = [];
   readonly disks = new Map<string, MemoryJournals>();
+  /** The instances that are waiting for an unusually slow disk operation. */
+  readonly slowPages = new Set<string>();
   /** Calls and replication messages, if they are being recorded. */
   readonly trace: string[] | null;
   /** Applications keep making calls until the last phase. */
