@@ -20,8 +20,8 @@ const CINEMA = readSnippet(GUIDE, '// cinema.ts');
 const WORKER = readSnippet(GUIDE, '// worker.ts');
 const ROOM_CLASS = /^export class Room.*^\}\)\) \{\}$/ms;
 
-/** Serves a Worker with the binding in the guide's `wrangler.jsonc`, and returns its port. */
-async function serve(worker: string, vars: Record<string, string> = {}): Promise<number> {
+/** Serves a Worker with the binding in the guide's `wrangler.jsonc`. */
+async function serve(worker: string, vars: Record<string, string> = {}) {
   const guide = readFileSync(path.join(root, GUIDE), 'utf8');
   const config = JSON.parse(String(/\/\/ wrangler.jsonc(.*?)```/s.exec(guide)?.[1]));
   const [{ name, class_name }] = config.durable_objects.bindings;
@@ -35,7 +35,7 @@ async function serve(worker: string, vars: Record<string, string> = {}): Promise
     await workerd.kill();
     rmSync(folder, { recursive: true });
   });
-  return workerd.port;
+  return { port: workerd.port, kill: () => workerd.kill() };
 }
 
 /** Runs the code block that contains `marker` as a page at `origin`, whose sockets lead to `port`. */
@@ -64,7 +64,7 @@ async function open(
 }
 
 test("D4: the guide's private room needs no login server", async () => {
-  const site = { port: await serve(WORKER), origin: 'http://localhost:5173' };
+  const site = { ...(await serve(WORKER)), origin: 'http://localhost:5173' };
   const notify = vi.fn();
   const visit = (secret: string) =>
     open('secretFromUrl()', site, { notify, secretFromUrl: () => secret });
@@ -73,8 +73,21 @@ test("D4: the guide's private room needs no login server", async () => {
   await first.buy('A1');
   expect(notify.mock.calls).toEqual([['A1 is yours.']]);
   await first.node.leave();
-  await expect((await visit(link)).actions.buy('A1')).rejects.toThrow('Seat taken');
+  await (await visit(link)).buy('A1');
+  expect(notify).toHaveBeenLastCalledWith('Seat taken');
   expect((await visit(createSecret())).value).toEqual({ sold: {} });
+});
+
+test("D26: the guide's cinema sells nothing while its server is down", async () => {
+  const { port, kill } = await serve(WORKER);
+  const notify = vi.fn();
+  const site = { port, origin: 'http://localhost:5173' };
+  const room = await open('secretFromUrl()', site, { notify, secretFromUrl: createSecret });
+  await room.buy('A1');
+  await kill();
+  await room.buy('A2');
+  expect(notify).toHaveBeenLastCalledWith(expect.stringContaining('offline'));
+  expect([room.status, Object.keys(room.preview.sold)]).toEqual(['provisional', ['A1']]);
 });
 
 test("D3c: the guide's login names the buyer, and asks the app about the room", async () => {
@@ -90,7 +103,7 @@ test("D3c: the guide's login names the buyer, and asks the app about the room", 
   const worker = WORKER.replace(ROOM_CLASS, () =>
     String(ROOM_CLASS.exec(readSnippet(GUIDE, '/session'))),
   );
-  const site = { port: await serve(worker, { APP: origin }), origin };
+  const site = { ...(await serve(worker, { APP: origin })), origin };
   const visit = (user: string) => open('getToken', site, { user, getToken: () => `token-${user}` });
   const ann = await visit('ann');
   await ann.actions.buy('A1');
