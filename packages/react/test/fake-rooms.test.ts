@@ -55,6 +55,12 @@ describe.each([{ signaling: 'ws://127.0.0.1:9/v1' }, { server: 'ws://127.0.0.1:9
       await waitFor(() => expect(room.node.state).toBe('left'));
     });
 
+    test('D26: runs a final call only if the room has a server', async () => {
+      const room = await join();
+      const outcome = await room.actions.add(undefined, { final: true }).catch(({ name }) => name);
+      expect(outcome).toBe('server' in url ? 1 : 'TypeError');
+    });
+
     test('joins and calls under fake timers', async () => {
       vi.useFakeTimers();
       await (await join()).actions.add();

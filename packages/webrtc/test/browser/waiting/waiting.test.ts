@@ -1,0 +1,51 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Page } from 'playwright-core';
+import { afterEach, beforeAll, expect, it } from 'vitest';
+import {
+  ChromiumFixture,
+  EVENTUALLY,
+  hang,
+} from '../../../../../test-support/browsers/chromium-fixture.ts';
+import { openSite } from '../../../../../test-support/site.ts';
+import type { WaitingPage } from './page.ts';
+
+declare const page: WaitingPage;
+
+let browser: ChromiumFixture;
+
+beforeAll(async () => {
+  const site = await openSite(new URL('page.ts', import.meta.url));
+  site.startSignaling();
+  browser = await ChromiumFixture.launch(site.origin);
+  return () => browser.close().then(() => site.close());
+});
+
+afterEach(() => browser.closeTabs());
+
+it.each<[string, (tab: Page) => Promise<unknown>]>([
+  ['closes immediately', (tab) => tab.close({ runBeforeUnload: true })],
+  ['reloads immediately', (tab) => tab.reload()],
+  ['crashes after a second', (tab) => sleep(1000).then(() => browser.crash(tab))],
+])('R38: a click survives in IndexedDB if its tab %s while the host hangs', async (_, end) => {
+  const cluster = crypto.randomUUID();
+  const join = (tab: Page) => tab.evaluate((given) => page.join(given), cluster);
+  const host = await browser.openDevice();
+  await join(host);
+  const guest = await browser.open(undefined, cluster);
+  await join(guest);
+  await guest.evaluate(() => page.add('bread'));
+  // A page that has reloaded since the host hung has sent it nothing, so only its copy has the click.
+  const release = await hang(host);
+  await browser.load(guest);
+  await join(guest);
+  await guest.evaluate(() => page.click('milk'));
+  await sleep(1000);
+  expect(await guest.evaluate(() => page.click('tea'))).toBe(2);
+  await end(guest);
+
+  const next = await browser.open(undefined, cluster);
+  const list = ['bread', 'milk', 'tea'];
+  expect(await join(next)).toEqual({ preview: list, status: 'connecting' });
+  await release();
+  await expect.poll(() => host.evaluate(() => page.value()), EVENTUALLY).toEqual(list);
+});
