@@ -319,7 +319,8 @@ export class ReplicaDriver implements Environment {
 
   save({ isComplete, ...saved }: NewCopy, onSaved?: () => void): void {
     const copy = { ...saved, skewMs: this.#skewMs };
-    void Promise.resolve(this.#savedCopies?.save(copy, isComplete ? this.#mode : null)).then(() => {
+    const order = isComplete ? this.#mode : null;
+    void Promise.resolve(this.#savedCopies?.save(copy, order)).then(() => {
       onSaved?.();
       this.listener?.onUpdate();
     });

@@ -419,7 +419,7 @@ export class ActionClient {
 
   #reject(pending: PendingCall, error: DoyenError): void {
     if (!isSaved(pending)) return this.#remove(pending).reject(error);
-    const message = `${error.message} ${this.#describe(pending.call)} had been saved, so it may still take effect.`;
+    const message = `${error.message} However, ${this.#describe(pending.call)} had been saved, so it may still take effect.`;
     this.#remove(pending).reject(new DoyenError(error.code, message, { cause: error.cause }));
   }
 
