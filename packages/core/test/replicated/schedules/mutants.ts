@@ -236,7 +236,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R11: a newcomer does not wait for the state',
     profile: 'devices',
-    seed: 42,
+    seed: 11,
     edits: [
       [
         DEVICES,
@@ -291,7 +291,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R13: a losing fork is not replayed',
     profile: 'rooms-merges',
     seed: 1,
-    edits: [[CLIENT, 'this.backlog.inherit(previous)', 'void 0']],
+    edits: [[CLIENT, 'this.#copied && isNewBallot', 'false']],
   },
   {
     name: 'R13: only its author replays a call',
@@ -308,8 +308,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R13: a new call overtakes the backlog',
     profile: 'rooms-backlogs',
-    seed: 16,
-    edits: [[CLIENT, 'return this.backlog.send(', 'this.backlog.send(']],
+    seed: 3,
+    edits: [[CLIENT, 'return this.#sendBacklog(', 'this.#sendBacklog(']],
   },
   {
     name: 'R13: a call is replayed once for each holder',
@@ -341,7 +341,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R23: rejections are not reported',
     profile: 'rooms-merges',
     seed: 1,
-    edits: [[CLIENT, 'if (revision)', 'if (revision?.isTruncated)']],
+    edits: [[CLIENT, 'this.#env.rollBack(', 'if (isTruncated) this.#env.rollBack(']],
   },
   {
     name: 'R23: every replay is reported',
@@ -358,7 +358,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R23: a short log loses calls silently',
     profile: 'rooms-overflow',
-    seed: 6,
+    seed: 3,
     edits: [[BACKLOG, '      hasGap ||\n', '']],
   },
   {
@@ -370,7 +370,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R13: a newcomer does not fetch the log',
     profile: 'rooms-newcomer',
-    seed: 1,
+    seed: 3,
     edits: [[REPLICA, 'this.#logFetcher.poll(current, this.#directory.replicas);', '']],
   },
   {
@@ -425,8 +425,8 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [
       [
         DRIVER,
-        'void Promise.resolve(this.#savedCopies?.save(copy, this.#mode)).then(',
-        'void this.#savedCopies?.save(copy, this.#mode); void Promise.resolve().then(',
+        'void Promise.resolve(this.#savedCopies?.save(copy, order)).then(',
+        'void this.#savedCopies?.save(copy, order); void Promise.resolve().then(',
       ],
     ],
   },
@@ -434,18 +434,18 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R21: the backlog is not saved',
     profile: 'rooms-backlogs',
     seed: 3,
-    edits: [[CLIENT, 'backlog: this.backlog.chunks }', 'backlog: [] }']],
+    edits: [[CLIENT, 'appendTo(chunks)', 'appendTo([])']],
   },
   {
     name: 'R21: only the strongest copy is inherited',
     profile: 'rooms-frozen',
-    seed: 3,
+    seed: 7,
     edits: [[REPLICA, 'for (const copy of ranked)', 'for (const copy of [best])']],
   },
   {
     name: 'R21: a running page ignores a tab that has stopped',
     profile: 'rooms-frozen',
-    seed: 2,
+    seed: 17,
     edits: [
       [DRIVER, 'if (this.#isStarted)', 'if (false)'],
       ['runtime/copies/copies.ts', 'this.#offerStrangers(journal);', ''],
@@ -466,7 +466,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'D20: the server adopts a history with a higher stake',
     profile: 'server-outages',
-    seed: 2,
+    seed: 4,
     edits: [
       [SERVER, 'head?.stake === 0', 'true'],
       [SERVER, 'head.stake > 0 || !header ||', '!header || header.stake <= head.stake ||'],
@@ -475,7 +475,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'D20: the server confirms what it could not save',
     profile: 'server-disks',
-    seed: 1,
+    seed: 4,
     edits: [[STORAGE, '{ ...this.#state, voter: null }', 'this.#state']],
   },
   {
@@ -487,7 +487,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'D20b: offline work outweighs a confirmed call during an outage',
     profile: 'server-outages',
-    seed: 29,
+    seed: 7,
     edits: [[SERVER, 'order || compareStakes', 'compareStakes']],
   },
   {
