@@ -1,6 +1,16 @@
 import { expect, test } from 'vitest';
 import { drive, room } from './room.ts';
-import { addMany, codesOf, heal, healTo, MiB, range, split, watchRollbacks } from './story.ts';
+import {
+  addMany,
+  codesOf,
+  heal,
+  healTo,
+  MiB,
+  range,
+  readMany,
+  split,
+  watchRollbacks,
+} from './story.ts';
 import { Wiretap } from './wiretap.ts';
 
 const from = { id: 'x', instance: 'x', user: 'x' };
@@ -113,6 +123,8 @@ test('R18: a forged call id cannot block its victim, or the member that replays 
   const { sim, add, wire } = await tappedRoom('devices', { nodes: 5 });
   await split(sim, ['n4', 'n5']);
   await add('n1', 'b');
+  // The forged call has to be replayed, so its side must lose although it makes more changes.
+  await readMany(sim, 'n1', 2);
   const forged = { ...call, id: 2 ** 48, from: { ...from, instance: sim.node('n4').instance } };
   wire.inject('n5', 'n4', { type: 'replay', ballot: wire.ballotOf('n5'), calls: [forged] });
   await sim.run(500);
