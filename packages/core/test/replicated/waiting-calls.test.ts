@@ -43,7 +43,7 @@ async function office(hasServer: boolean) {
   sim.net.latency([20, 20]);
   const disks: Record<string, MemoryJournals> = {};
   const writes: Record<string, number> = {};
-  const code = { actions: ACTIONS, edit: (entry: string) => entry };
+  const code = { actions: ACTIONS, version: 0, edit: (entry: string) => entry };
   const open = (id: string) => {
     const device = id.replace(/\d+$/, '');
     const node = sim.ids.includes(id) ? sim.restart(id) : sim.add(id, { device });
@@ -63,6 +63,7 @@ async function office(hasServer: boolean) {
     Object.defineProperty(node.engine, 'topology', { value: { ...node.engine.topology, journal } });
     const state = replicated(node, 'board', initial, {
       actions: code.actions,
+      version: code.version,
       overwrite: ['count'],
     });
     if (id !== SERVER_ID) openAsRoom(state, { isPublic: true, hasServer });
@@ -352,6 +353,24 @@ describe.each([
     expect([textsOf(bob.value), bob.value.title]).toEqual([['old', 'a', 'b'], 'Untitled']);
     expect(codesOf(sim, 'ann', 'fault')).toEqual(['storage-corrupt']);
   });
+});
+
+it("R38e: an older tab leaves a newer page's call for the newer code", async () => {
+  const { sim, open, code, ann } = await office(true);
+  code.version = 1;
+  const newer = open('ann1');
+  await sim.run(1000);
+  void newer.actions.add('new').catch(() => undefined);
+  await sim.run(1000);
+  sim.leave('ann1');
+  await sim.run(5000);
+  await drive(sim, ann.actions.add('older'));
+  await sim.run(5000);
+  expect(textsOf(ann.value)).toEqual(['old', 'older']);
+  const server = open(SERVER_ID);
+  open('ann1');
+  await sim.run(10_000);
+  expect(textsOf(server.value)).toEqual(['old', 'older', 'new']);
 });
 
 describe('a final call', () => {

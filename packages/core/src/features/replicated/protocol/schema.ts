@@ -105,6 +105,7 @@ export const savedSchema = v.object({
   snapshot: snapshotSchema,
   backlog: v.array(v.object({ calls: v.array(v.unknown()) })),
   skewMs: v.number(),
+  version: v.optional(count),
 });
 
 /** Leaves out the malformed calls in a copy's backlog. Returns the same object if there are none. */

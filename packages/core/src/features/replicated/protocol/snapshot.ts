@@ -138,6 +138,8 @@ export type Saved = {
   readonly backlog: readonly Chunk[];
   /** The state's clock minus the wall clock, so that the clock can resume. */
   readonly skewMs: number;
+  /** The version of the page's code, if it has saved calls without having seen the state migrated. */
+  readonly version?: number;
 };
 
 export function headerOf(header: Header): Header {

@@ -318,7 +318,10 @@ export class ReplicaDriver implements Environment {
   }
 
   save({ isComplete, ...saved }: NewCopy, onSaved?: () => void): void {
-    const copy = { ...saved, skewMs: this.#skewMs };
+    const { version } = this.replica;
+    // An older tab would otherwise submit these calls to actions that expect other inputs (R38e).
+    const isAhead = version > saved.snapshot.version && saved.backlog.length > 0;
+    const copy = { ...saved, skewMs: this.#skewMs, ...(isAhead && { version }) };
     const order = isComplete ? this.#mode : null;
     void Promise.resolve(this.#savedCopies?.save(copy, order)).then(() => {
       onSaved?.();
@@ -372,9 +375,10 @@ export class ReplicaDriver implements Environment {
     const { version } = this.replica;
     const { savedView } = this.replica.client;
     let newest = 0;
-    const isEligible = (page: string, { snapshot }: Saved) => {
-      newest = Math.max(newest, snapshot.version);
-      return snapshot.version <= version && hasStopped(page);
+    const isEligible = (page: string, saved: Saved) => {
+      const savedVersion = saved.version ?? saved.snapshot.version;
+      newest = Math.max(newest, savedVersion);
+      return savedVersion <= version && hasStopped(page);
     };
     const taken = this.#savedCopies?.take(isEligible, savedView?.isPublic) ?? [];
     const copies = taken.map((copy) => this.#checkCalls(copy));
