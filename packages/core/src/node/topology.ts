@@ -42,6 +42,8 @@ export interface DevicesTopology {
   uptime(): number;
   /** The `uptime()` at which anything last arrived from a current or former member, or `-Infinity`. */
   heardAt(instance: string): number;
+  /** The `uptime()` at which this device's network last returned, or `-Infinity`. */
+  onlineAt(): number;
   /** Whether a member has missed its latest ping. No event reports a change. */
   isUnanswered(instance: string): boolean;
   /** Whether a recent pause is all that keeps this node from being a candidate (E8a). */

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type SimulateOptions, type Simulation, simulate } from '../../src/testing/index.ts';
+import type { SimHost } from '../../src/testing/simulator/sim-host.ts';
 import { drive, listOn } from './room.ts';
 import { leaderOf, MiB, range } from './story.ts';
 import { Wiretap } from './wiretap.ts';
@@ -161,6 +162,17 @@ describe('a device does not fork early', () => {
     sim.resume('b1');
     await expectOneWinner(sim, ['a1', 'b1'], async () => {
       await sim.run(3000);
+      sim.net.heal();
+    });
+  });
+
+  it('R11: when it changes networks after 3 s, and takes 5 s to open its links again', async () => {
+    const sim = await roomOf('a1 b1 c1');
+    sim.net.partition([['b1']]);
+    await expectOneWinner(sim, ['a1', 'b1'], async () => {
+      await sim.run(3000);
+      (sim.node('b1').engine.host as SimHost).lifecycle('online');
+      await sim.run(5000);
       sim.net.heal();
     });
   });

@@ -30,6 +30,7 @@ export function topologyOf(
     heartbeatIntervalMs: detection.heartbeatIntervalMs,
     uptime: () => machine.uptime(host.now()),
     heardAt: (instance) => machine.heardAt(instance, host.now()),
+    onlineAt: () => machine.onlineAt,
     isUnanswered: (instance) => machine.isUnanswered(instance),
     isUnsteady: () => machine.election.isUnsteady,
     isDiscovering: () => !machine.isDiscovered,

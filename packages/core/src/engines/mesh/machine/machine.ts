@@ -49,6 +49,8 @@ export interface MachineOptions extends NodeOptions {
  * `nextDeadline()`. Invalid remote input never throws; it produces a `violation` event.
  */
 export class Machine {
+  /** The `uptime()` at which the device's network last returned. */
+  onlineAt = -Infinity;
   readonly election: Election;
   readonly #view: View;
   readonly #redelivery: Redelivery | undefined;
@@ -292,8 +294,10 @@ export class Machine {
   }
 
   lifecycle(kind: Lifecycle): void {
-    if (kind === 'online') pingNow(this.#view);
-    else if (kind === 'hidden' || kind === 'visible') {
+    if (kind === 'online') {
+      this.onlineAt = this.uptime(this.#view.now);
+      pingNow(this.#view);
+    } else if (kind === 'hidden' || kind === 'visible') {
       if (kind !== this.#view.self.member.visibility) this.#describe({ hidden: kind === 'hidden' });
     } else if (kind === 'pagehide') {
       // The page is unloading, so the leave must be sent in this task and cannot be retried.

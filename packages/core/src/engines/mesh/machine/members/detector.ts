@@ -39,13 +39,14 @@ function isIsolated(view: View, entries: readonly Entry[]): boolean {
 }
 
 export function handleLinkDown(view: View, peer: string, isClean: boolean): void {
-  const wasHealthy = view.links.get(peer)?.misses === 0;
+  const { misses, rttMs = 0 } = view.links.get(peer) ?? {};
   const instance = closeLink(view, peer);
   const entry = entryOf(view, instance);
   if (!entry || linksOf(view, instance).length > 0) return;
   // A deploy closes a server's sockets up to a heartbeat after its last message. Counting that second as
-  // silence would leave its visitors too little time to reconnect (D22).
-  if (wasHealthy && isServer(entry)) entry.heardAtUptime = view.stall.uptime(view.now);
+  // silence would leave its visitors too little time to reconnect, and a slow link needs more still (D22).
+  if (misses === 0 && isServer(entry))
+    entry.heardAtUptime = view.stall.uptime(view.now) + Math.min(rttMs, MAX_RECONNECT_MARGIN_MS);
   if (view.now < entry.leftAt + LEAVING_MS) return removeMember(view, entry.record, 'leave');
   restartPings(entry.indirect, view.now);
   announce(view, instance);
@@ -238,3 +239,5 @@ const SUSPENSION_MS = 30_000;
 const LEAVING_MS = 2000;
 /** With fewer peers, a node cannot distinguish its own isolation from their failure (M10). */
 const MIN_ISOLATION_DEVICES = 3;
+/** Keeps a device's wait for its server under 7 s (R11). */
+const MAX_RECONNECT_MARGIN_MS = 750;

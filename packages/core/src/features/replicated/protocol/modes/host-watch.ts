@@ -8,6 +8,7 @@ export interface Hearing {
   readonly heartbeatIntervalMs: number;
   uptime(): number;
   heardAt(instance: string): number;
+  onlineAt(): number;
   isUnanswered(instance: string): boolean;
 }
 
@@ -41,7 +42,11 @@ export class HostWatch {
     this.#host = host;
     const isMissing = host === this.#env.self ? !this.hearsQuorum(voters) : !this.hears(host);
     if (isMissing) this.#noteLastMessage(voters);
-    this.isOutage = isMissing && this.#isLongAgo(this.#heardAt);
+    // A device that changes networks has to open its links again, which takes about eight round trips.
+    // Without a new wait, a gap of 3 s would fork a room on a slow network just before they are back.
+    const onlineAt = this.#hearing.onlineAt();
+    const isReconnecting = onlineAt > this.#heardAt && onlineAt < this.#heardAt + this.outageMs;
+    this.isOutage = isMissing && this.#isLongAgo(isReconnecting ? onlineAt : this.#heardAt);
   }
 
   hears(instance: string | null): boolean {
