@@ -26,7 +26,12 @@ async function openRoom({ cluster, secret, persist = true, hoursLater = 0 }: Roo
   node.addEventListener('fault', ({ code }) => code.startsWith('storage') && faults.push(code));
   const state = replicated(node, 'list', [] as string[], {
     persist,
-    actions: { add: (list, item: string) => list.push(item) },
+    actions: {
+      add: (list, item: string) => list.push(item),
+      fail() {
+        throw new Error('Refused');
+      },
+    },
   });
   await state.ready();
   return state;
@@ -53,6 +58,8 @@ const page = {
     return room.value;
   },
   add: (item: string) => room.actions.add(item),
+  /** Resolves once the room has been saved, without making it a used one. */
+  fail: () => room.actions.fail().catch(() => undefined),
   value: () => room.value,
   forget: () => room.forget(),
   forgetAll,
