@@ -42,6 +42,18 @@ async function expectProgress(pages: readonly Page[]): Promise<void> {
   }
 }
 
+/** Leaves out the reports that are only about calls that were still pending when their page reloaded (R38a). */
+function revisions() {
+  const isBought = (owner: string, seat: string) =>
+    room.reports('bought').some((each) => each.owner === owner && each.seat === seat);
+  return room
+    .reports('rollback')
+    .filter(
+      ({ owner, rejected, restored, isTruncated }) =>
+        isTruncated || restored.length > 0 || rejected.some((seat) => isBought(owner, seat)),
+    );
+}
+
 /** Takes out the host, and brings `pages()` back to its former size. */
 async function replaceHost(how: 'close' | 'crash' | 'reload', pages = () => room.pages) {
   const host = await room.host(pages());
@@ -60,7 +72,7 @@ describe('five devices that all buy seats over WebRTC', () => {
     await expectProgress(room.pages);
     for (const how of ['close', 'crash', 'reload'] as const) await replaceHost(how);
     expect(await room.host()).not.toBe(guest);
-    expect(room.reports('rollback')).toEqual([]);
+    expect(revisions()).toEqual([]);
 
     const connected = () => room.pages.filter((page) => page !== guest);
     const boughtBeforeCut = room.reports('bought');
@@ -84,7 +96,7 @@ describe('five devices that all buy seats over WebRTC', () => {
     const sold = await soldOn(guest);
     const guestId = await idOf(guest);
 
-    const rollbacks = room.reports('rollback');
+    const rollbacks = revisions();
     expect(new Set(rollbacks.map(({ owner }) => owner))).toEqual(new Set([guestId]));
     const told = rollbacks.flatMap(({ rejected }) => rejected);
     const lost = room.reports('bought').filter(({ seat, owner }) => sold[seat] !== owner);
@@ -133,7 +145,7 @@ describe('three tabs of one browser', () => {
     await buy(first, 'A1');
     await Promise.all(tabs.map((tab) => tab.dispatchEvent('#offline', 'click')));
     await buy(phone, 'A2');
-    // A minority would have had to wait until the tabs were evicted.
+    // The tabs have not been evicted yet.
     expect(await host.evaluate(() => customer.node.members.length)).toBe(5);
   });
 });

@@ -4,7 +4,13 @@ import { customer as owner, seats } from '../main.ts';
 
 export type Report =
   | { type: 'bought'; owner: string; seat: string }
-  | { type: 'rollback'; owner: string; rejected: string[]; restored: string[] }
+  | {
+      type: 'rollback';
+      owner: string;
+      rejected: string[];
+      restored: string[];
+      isTruncated: boolean;
+    }
   | { type: 'error'; owner: string; message: string };
 
 declare const report: (entry: Report) => void;
@@ -31,12 +37,18 @@ async function shop(): Promise<void> {
   } while (shopping);
 }
 
-seats.addEventListener('rollback', ({ calls }) => {
+seats.addEventListener('rollback', ({ calls, isTruncated }) => {
   const bought = (wanted: string) =>
     calls.flatMap(({ name, input, fate }) =>
       name === 'buy' && fate === wanted ? [input.seat] : [],
     );
-  report({ type: 'rollback', owner, rejected: bought('rejected'), restored: bought('restored') });
+  report({
+    type: 'rollback',
+    owner,
+    rejected: bought('rejected'),
+    restored: bought('restored'),
+    isTruncated,
+  });
 });
 node.addEventListener('violation', (event) =>
   report({ type: 'error', owner, message: JSON.stringify(event) }),
