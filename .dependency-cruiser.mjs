@@ -129,6 +129,7 @@ const rules = [
   }),
 
   ...folders('yjs', '^packages/yjs/src/', ['common/'], {
+    membership: [],
     peers: [],
     upstream: [],
     server: [],

@@ -169,6 +169,10 @@ export const PROVIDER_FAULTS: Record<ProviderFaultCode, Outcome> = {
     'yjs/test/connection.test.ts',
     'Y10: followers sync again once an absent leader reconnects',
   ),
+  'join-failed': recovers(
+    'yjs/test/browser/without-node.test.ts',
+    'Y20c: a failed join is a fault, and is retried until the tab shares the socket',
+  ),
   fenced: recovers(
     'yjs/test/islands.test.ts',
     'Y6: a crashed lone tab is readmitted once the gate forgets its epoch',

@@ -1,11 +1,20 @@
 import { DoyenError, type DoyenNode } from '@doyen/core';
-import { checkRequired, checkValue, hasMethods, type Rule } from '@doyen/core/internal';
+import {
+  checkRequired,
+  checkValue,
+  FaultWarnings,
+  hasMethods,
+  type Rule,
+} from '@doyen/core/internal';
 import { ObservableV2 } from 'lib0/observable';
 import { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
 import type { ProviderFault } from './common/fault.ts';
-import { PROVIDER_RULES, type ProviderOptions } from './common/options.ts';
+import { checkUser, PROVIDER_RULES, type ProviderOptions } from './common/options.ts';
 import type { Status } from './common/status.ts';
+import { GivenNode } from './membership/given-node.ts';
+import { hasEnded, type Membership, type MembershipListener } from './membership/membership.ts';
+import { OwnNode } from './membership/own-node.ts';
 import { RoomSession } from './room-session.ts';
 import { type Endpoint, yWebsocketEndpoint } from './upstream/endpoint.ts';
 
@@ -20,28 +29,32 @@ export interface ProviderEvents {
   'connection-close'(event: CloseEvent | null, provider: DoyenProvider): void;
   /** This node's server socket reported an error. */
   'connection-error'(event: Event, provider: DoyenProvider): void;
-  /** A nonfatal problem occurred. Every member emits `refused`, `connect-failed` and `sync-failed`. */
+  /**
+   * A nonfatal problem occurred. Every member emits `refused`, `connect-failed` and `sync-failed`.
+   * Without a listener, faults are logged with `console.warn`.
+   */
   fault(fault: ProviderFault): void;
 }
 
 /**
- * Syncs a Yjs document with every member that opens the same room, and optionally with a
- * y-websocket server. Only the leader connects to the server.
+ * Syncs a Yjs document with a y-websocket server, in place of `new WebsocketProvider(url, room, doc)`.
+ * The tabs that have the document open elect a leader, and only that tab connects.
  *
  * @param doc - The document to sync.
- * @param options - The node, the room name and the server settings.
- * @returns The provider, which is already connecting unless `connect` is `false`.
- * @throws TypeError or RangeError if an argument is invalid or another provider on this node is
- * connected to the room.
- * @throws {@link DoyenError} `unsupported` if there is no `WebSocket` class, or `left` if the node
- * has left.
+ * @param options - The server and the room name. Pass `node` to share the connection across devices.
+ * @returns The provider, which is usable immediately. It is connecting unless `connect` is `false`.
+ * @throws TypeError or RangeError if an argument is invalid, if `params` comes without `user` or
+ * `node`, or if another provider with the same `node` is connected to the room.
+ * @throws {@link DoyenError} `unsupported` if `node` is omitted outside a browser or there is no
+ * `WebSocket` class, or `left` if `node` has left.
  * @example
- * const provider = doyenProvider(doc, { node, room: 'notes', url: 'wss://sync.example' });
+ * const provider = doyenProvider(doc, { url: 'wss://sync.example', room: 'notes' });
  * await provider.whenSynced();
  */
 export function doyenProvider(doc: Y.Doc, options: ProviderOptions): DoyenProvider {
   const caller = 'doyenProvider()';
-  checkRequired(PROVIDER_RULES, options, ['node', 'room'], caller);
+  checkRequired(PROVIDER_RULES, options, ['room'], caller);
+  checkUser(options, 'params', caller);
   const endpoint = options.url === undefined ? null : yWebsocketEndpoint(options.url, options);
   return openProvider(doc, options, { endpoint, caller });
 }
@@ -53,16 +66,15 @@ export function openProvider(
   { endpoint, caller }: { readonly endpoint: Endpoint | null; readonly caller: string },
 ): DoyenProvider {
   checkValue('doc', doc, DOC, caller);
-  const { node, WebSocket = globalThis.WebSocket } = options;
+  const { node, room, WebSocket = globalThis.WebSocket } = options;
+  if (node) GivenNode.check(node, room, caller);
+  else OwnNode.check(caller);
   if (endpoint && typeof WebSocket !== 'function') {
     throw new DoyenError(
       'unsupported',
       `${caller}: this runtime has no WebSocket. Pass a class as the WebSocket option.`,
     );
   }
-  if (hasEnded(node))
-    throw new DoyenError('left', `${caller}: the node has left. Join again first.`);
-  checkRoomIsFree(options, caller);
   return new DoyenProvider(doc, options, endpoint);
 }
 
@@ -72,12 +84,12 @@ export class DoyenProvider extends ObservableV2<{
 }> {
   readonly doc: Y.Doc;
   readonly awareness: Awareness;
-  readonly node: DoyenNode;
   /** Name of the document. */
   readonly room: string;
   readonly #options: ProviderOptions;
-  readonly #controller = new AbortController();
   readonly #session: RoomSession;
+  readonly #membership: Membership;
+  readonly #warnings = new FaultWarnings();
   readonly #waiters = new Set<(error?: { readonly reason: unknown }) => void>();
   #emitted = { status: 'connecting' as Status, isSynced: false, unsynced: 0 };
   #isDestroyed = false;
@@ -87,26 +99,30 @@ export class DoyenProvider extends ObservableV2<{
     super();
     const { node, room } = options;
     this.doc = doc;
-    this.node = node;
     this.room = room;
     this.#options = options;
     this.awareness = options.awareness ?? new Awareness(doc);
+    const listener: MembershipListener = {
+      changed: () => this.#refresh(),
+      ended: this.#destroy,
+      fault: (fault) => this.#report(fault),
+    };
     this.#session = new RoomSession({
       options,
       endpoint,
       doc,
       awareness: this.awareness,
       origin: this,
-      changed: () => this.#refresh(),
+      changed: listener.changed,
       socketClosed: (event) => this.#emitSafely('connection-close', [event, this]),
       socketFailed: (event) => this.#emitSafely('connection-error', [event, this]),
-      fault: (fault) => this.#emitSafely('fault', [fault]),
+      fault: listener.fault,
     });
+    this.#membership = node
+      ? new GivenNode(node, room, this.#session, listener)
+      : new OwnNode(options, this.#session, listener);
     doc.on('destroy', this.#destroy);
-    const changed = (): void => (hasEnded(node) ? this.destroy() : this.#refresh());
-    node.addEventListener('statechange', changed, { signal: this.#controller.signal });
-    this.#activate();
-    if (options.connect ?? true) this.#session.connect();
+    if (options.connect ?? true) this.#membership.connect();
     this.#refresh();
   }
 
@@ -116,25 +132,32 @@ export class DoyenProvider extends ObservableV2<{
   }
 
   /**
+   * The `node` option, or else the provider's own node. That one is `null` until the provider has
+   * joined the other tabs and after `disconnect()`, and each `connect()` creates another.
+   */
+  get node(): DoyenNode | null {
+    return this.#membership.node;
+  }
+
+  /**
    * Resumes syncing. Does nothing if already connected or destroyed.
    *
-   * @throws TypeError if another provider on this node is connected to the room.
+   * @throws TypeError if another provider with the same `node` is connected to the room.
    */
   connect(): void {
     if (this.#isDestroyed || this.shouldConnect) return;
-    checkRoomIsFree(this, 'connect()');
-    this.#activate();
-    this.#session.connect();
+    this.#membership.connect();
     this.#refresh();
   }
 
   /**
    * Stops syncing with the server and with other members. A leader hands leadership over to a
    * connected member. Edits made while disconnected count as `unsynced` and are sent after
-   * `connect()`. Until then, another provider on this node can use the room. Idempotent.
+   * `connect()`. Until then, the provider has no node of its own, and another provider with the same
+   * `node` can use the room. Idempotent.
    */
   disconnect(): void {
-    this.#session.disconnect();
+    this.#membership.disconnect();
     this.#refresh();
   }
 
@@ -146,7 +169,7 @@ export class DoyenProvider extends ObservableV2<{
    * Does nothing while the connection works, without a server, or after `disconnect()`.
    */
   reconnect(): void {
-    this.#session.reconnect();
+    if (this.shouldConnect) this.#session.reconnect();
   }
 
   /**
@@ -167,7 +190,7 @@ export class DoyenProvider extends ObservableV2<{
 
   /** Whether `connect()` was called last, rather than `disconnect()` or `destroy()`. */
   get shouldConnect(): boolean {
-    return this.#session.isConnected;
+    return this.#membership.shouldConnect;
   }
 
   /**
@@ -175,7 +198,7 @@ export class DoyenProvider extends ObservableV2<{
    * `disconnected` after `disconnect()`.
    */
   get status(): Status {
-    if (this.#isDestroyed || hasEnded(this.node)) return 'disconnected';
+    if (!this.shouldConnect || this.#hasEnded) return 'disconnected';
     return this.#session.status;
   }
 
@@ -191,7 +214,7 @@ export class DoyenProvider extends ObservableV2<{
 
   /** Whether the document has caught up with the server, or with the members if there is none. */
   get synced(): boolean {
-    return !this.#isDestroyed && !hasEnded(this.node) && this.#session.isSynced;
+    return !this.#hasEnded && this.#session.isSynced;
   }
 
   /**
@@ -223,28 +246,18 @@ export class DoyenProvider extends ObservableV2<{
   override destroy(): void {
     if (this.#isDestroyed) return;
     this.#isDestroyed = true;
+    this.#membership.close();
     this.#session.close();
-    this.#controller.abort();
     this.doc.off('destroy', this.#destroy);
     if (!this.#options.awareness) this.awareness.destroy();
-    const rooms = activeProviders.get(this.node);
-    if (rooms?.get(this.room) === this) rooms.delete(this.room);
     for (const done of [...this.#waiters]) done({ reason: destroyed() });
     this.#refresh();
     super.destroy();
   }
 
-  /**
-   * Takes the room from a disconnected provider (Y8c). That one must stay usable, because React's
-   * StrictMode calls an initializer twice and may keep the first result.
-   */
-  #activate(): void {
-    const rooms = activeProviders.get(this.node) ?? new Map<string, DoyenProvider>();
-    const previous = rooms.get(this.room);
-    if (previous === this) return;
-    if (previous) previous.#session.deactivate();
-    activeProviders.set(this.node, rooms.set(this.room, this));
-    this.#session.activate();
+  /** The node can end before its `statechange` event has destroyed the provider. */
+  get #hasEnded(): boolean {
+    return this.#isDestroyed || (this.node !== null && hasEnded(this.node));
   }
 
   /** Resolves on the next refresh. Rejects on `destroy()` or when `signal` aborts. */
@@ -278,6 +291,18 @@ export class DoyenProvider extends ObservableV2<{
     for (const done of [...this.#waiters]) done();
   }
 
+  /** Editor bindings never listen for faults, so a document would otherwise stop syncing silently (Y21). */
+  #report(fault: ProviderFault): void {
+    if (this._observers.has('fault')) return this.#emitSafely('fault', [fault]);
+    if (!this.#warnings.admit(fault, performance.now())) return;
+    const { code, message, cause } = fault;
+    const text = `[doyen] ${code} in document "${this.room}": ${message}\nListen for the provider's "fault" event to handle this.`;
+    // A refusal's cause was thrown by `params()` or `token()`, and may quote a credential (Y16).
+    const details = cause === undefined || code === 'refused' ? [] : [cause];
+    // The text may come from the server, so it must not act as a format string.
+    console.warn('%s', text, ...details);
+  }
+
   /** Rethrows listener errors asynchronously, so they cannot interrupt the provider. */
   #emitSafely<Name extends keyof ProviderEvents & string>(
     name: Name,
@@ -299,23 +324,6 @@ const DOC: Rule = {
   isMet: (value) => hasMethods(value, 'getText', 'transact'),
 };
 
-function checkRoomIsFree(
-  { node, room }: Pick<ProviderOptions, 'node' | 'room'>,
-  caller: string,
-): void {
-  if (!activeProviders.get(node)?.get(room)?.shouldConnect) return;
-  throw new TypeError(
-    `${caller}: room "${room}" is already open on this node. Disconnect or destroy its provider first.`,
-  );
-}
-
-function hasEnded({ state }: DoyenNode): boolean {
-  return state === 'left' || state === 'failed';
-}
-
 function destroyed(): DoyenError {
   return new DoyenError('left', 'whenSynced(): the provider was destroyed, or its node has left.');
 }
-
-/** By node and room. Only one talks to other members (Y8), because they could not tell two apart. */
-const activeProviders = new WeakMap<DoyenNode, Map<string, DoyenProvider>>();

@@ -1,10 +1,11 @@
-import { DoyenError } from '@doyen/core';
+import { DoyenError, type DoyenNode } from '@doyen/core';
 import { runOnLeader } from '@doyen/core/internal';
 import type { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
 import type { ProviderFault } from './common/fault.ts';
 import type { ProviderOptions } from './common/options.ts';
 import type { ServerState, Status } from './common/status.ts';
+import type { Session } from './membership/membership.ts';
 import { Handover } from './peers/handover.ts';
 import { Presence } from './peers/presence.ts';
 import { type ChangeCounts, Replica } from './peers/replica.ts';
@@ -32,7 +33,7 @@ export interface RoomSessionContext {
  * Wires `peers/` to `upstream/`, which do not import each other, and starts and stops both on
  * `connect()` and `disconnect()` (Y9).
  */
-export class RoomSession {
+export class RoomSession implements Session {
   readonly #context: RoomSessionContext;
   readonly #room: Room;
   readonly #replica: Replica;
@@ -55,8 +56,7 @@ export class RoomSession {
   constructor(context: RoomSessionContext) {
     this.#context = context;
     const { options, doc, awareness, origin, changed, fault } = context;
-    const { node, room: name } = options;
-    this.#room = new Room({ node, name, listener: this.#roomListener() });
+    this.#room = new Room(options.room, this.#roomListener());
     const isFromServer = (from: unknown): boolean => this.#upstream?.isOrigin(from) ?? false;
     const common = { room: this.#room, origin, isFromServer, fault };
     this.#replica = new Replica({
@@ -75,18 +75,18 @@ export class RoomSession {
     this.#upstream = this.#createUpstream();
   }
 
-  /** Makes this the session that speaks for its node in the room. Call it before `connect()`. */
-  activate(): void {
-    this.#room.open();
-    this.#handover = this.#upstream && new Handover(this.#context.options.node, this.#room);
+  activate(node: DoyenNode): void {
+    this.#room.open(node);
+    this.#handover = this.#upstream && new Handover(node, this.#room);
   }
 
   /**
    * Makes way for another session. One that is only disconnected would answer every member with
    * `bye`, and would hand leadership away although its successor is connected.
    */
-  deactivate(): void {
-    const others = [...this.#room.participants.keys()];
+  deactivate({ isLeaving } = { isLeaving: false }): void {
+    // Leaving frees the leader's lock. A tab that was handed leadership too would steal it from the next in line.
+    const others = isLeaving ? [] : [...this.#room.participants.keys()];
     this.disconnect();
     this.#room.close();
     this.#handover?.close(others);
@@ -95,29 +95,29 @@ export class RoomSession {
 
   /** Idempotent, like `disconnect()`. */
   connect(): void {
-    if (this.#connection) return;
+    const { node } = this.#room;
+    if (!node || this.#connection) return;
     const connection = new AbortController();
     this.#connection = connection;
     this.#absentTicks = 0;
     this.#ticker = setInterval(() => this.#tick(), TICK_MS);
-    this.#room.connect();
+    this.#room.connect(node);
     this.#noteLeader();
     this.#handover?.reset();
-    this.#presence.open();
     this.#replica.begin();
     const upstream = this.#upstream;
-    if (!upstream) return;
-    const { node } = this.#context.options;
-    const { signal } = connection;
     // It rejects only on disconnect, and if the node has ended. `status` reports both.
-    runOnLeader(node, (term) => upstream.run(term), signal).catch(() => undefined);
+    if (upstream)
+      runOnLeader(node, (term) => upstream.run(term), connection.signal).catch(() => undefined);
+    // Last, because it runs the application's awareness listeners, which may throw or disconnect.
+    this.#presence.open();
   }
 
   disconnect(): void {
     const connection = this.#connection;
+    this.#isReconnectPending = false;
     if (!connection) return;
     this.#connection = null;
-    this.#isReconnectPending = false;
     clearInterval(this.#ticker);
     this.#replica.flush();
     this.#room.disconnect();
@@ -128,15 +128,15 @@ export class RoomSession {
   }
 
   reconnect(): void {
-    if (!this.#connection || !this.#upstream) return;
+    if (!this.#upstream) return;
     const { leader, isLeader } = this.#room;
     this.#isReconnectPending = !isLeader && !leader;
     if (isLeader) this.#upstream.reconnect();
     else if (leader) this.#room.send(leader.id, { type: 'reconnect' });
   }
 
+  /** Call it after `deactivate()`. */
   close(): void {
-    this.deactivate();
     this.#replica.close();
   }
 
@@ -150,11 +150,10 @@ export class RoomSession {
     return this.#room.isLeader ? this.#upstream.server : this.#room.leader?.server;
   }
 
+  /** The status of a provider that should be connected, and may still be waiting for its node. */
   get status(): Status {
-    if (!this.#connection) return 'disconnected';
-    if (!this.#upstream) {
-      return this.#context.options.node.state === 'joined' ? 'connected' : 'connecting';
-    }
+    if (!this.#connection) return 'connecting';
+    if (!this.#upstream) return this.#room.node?.state === 'joined' ? 'connected' : 'connecting';
     return this.leaderServer?.status ?? 'connecting';
   }
 
@@ -251,6 +250,7 @@ export class RoomSession {
       },
       isMember: (client) => this.#presence.isMember(client),
       requestRenewal: (client) => this.#presence.requestRenewal(client),
+      isLastMember: () => this.#room.node?.members.length === 1,
       isFirstConnection: () => this.#isFirstConnection,
       changeCounts: () => this.#replica.changeCounts,
       confirmed: (changeCounts) => this.#replica.confirm(changeCounts),
@@ -290,9 +290,9 @@ export class RoomSession {
     // Messages can be lost, but the leader may never open the room. Retry after 5, 10, 20, … s.
     if (Number.isInteger(Math.log2(this.#absentTicks))) this.#probeAbsentLeader();
     if (!this.#upstream || this.#absentTicks !== ABSENT_TICKS) return;
-    const { node, room } = this.#context.options;
-    const { id } = node.leadership.current ?? {};
-    const message = `The leader, ${id}, is not connected to room "${room}", so edits cannot reach the server. Open the room on every member.`;
+    const { node, name: room } = this.#room;
+    const id = node?.leadership.current?.id;
+    const message = `The leader, ${id}, is not connected to room "${room}", so edits cannot reach the server. Omit the node option, so that each document elects its own leader, or join a separate cluster for each document.`;
     this.#context.fault({
       code: 'leader-absent',
       message,
@@ -302,7 +302,7 @@ export class RoomSession {
 
   /** Prompts a disconnected leader to hand leadership over to this node. */
   #probeAbsentLeader(): void {
-    const { current } = this.#context.options.node.leadership;
+    const current = this.#room.node?.leadership.current;
     if (current && this.#room.isLeaderAbsent) this.#replica.discover(current.id);
   }
 }

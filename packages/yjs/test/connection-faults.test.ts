@@ -17,7 +17,7 @@ async function start() {
   );
   const reopen = (id: string, options: Partial<ProviderOptions> = {}) => {
     const { provider: old } = cluster.tab(id);
-    const target = { node: old.node, room: old.room, url: 'ws://server' };
+    const target = { node: cluster.sim.node(id), room: old.room, url: 'ws://server' };
     const provider = runAs(id, () => {
       old.destroy();
       const WebSocket = cluster.wires.socketClass(id);

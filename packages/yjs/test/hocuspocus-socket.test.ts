@@ -7,7 +7,8 @@ test('Y15, Y18c: a new attempt does not join a socket whose handshake hangs', ()
   class Hanging {
     readonly readyState = CONNECTING;
   }
-  const socketFor = (name: string) => HocuspocusSocket.for(Hanging, 'ws://server', name);
+  const socketFor = (name: string) =>
+    HocuspocusSocket.for({ WebSocket: Hanging, url: 'ws://server', user: undefined }, name);
   const first = socketFor('a');
   expect(socketFor('b')).toBe(first);
   vi.advanceTimersByTime(5000);

@@ -34,7 +34,7 @@ async function joinAs(cluster = 'tabs'): Promise<DoyenNode> {
 function watch(provider: DoyenProvider): Tab {
   const faults: ProviderFault[] = [];
   provider.on('fault', (fault) => faults.push(fault));
-  return { node: provider.node, provider, faults };
+  return { node: provider.node as DoyenNode, provider, faults };
 }
 
 function newPage(): typeof WebSocket {

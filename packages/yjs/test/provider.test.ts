@@ -1,5 +1,5 @@
 import { getEventListeners } from 'node:events';
-import { join, MemoryNetwork, memory } from '@doyen/core';
+import { type DoyenNode, join, MemoryNetwork, memory } from '@doyen/core';
 import { afterEach, describe, expect, test } from 'vitest';
 import { Awareness } from 'y-protocols/awareness';
 import * as Y from 'yjs';
@@ -12,7 +12,7 @@ afterEach(async () => {
   for (const step of undo.splice(0).reverse()) await step();
 });
 
-async function lone(): Promise<Omit<ProviderOptions, 'room'>> {
+async function lone(): Promise<{ node: DoyenNode }> {
   const node = await join({
     cluster: 'options',
     transport: memory({ network: new MemoryNetwork() }),
@@ -29,7 +29,7 @@ class Silent {
 
 describe('options', () => {
   test.each([
-    [{ node: undefined }, TypeError],
+    [{ node: null }, TypeError],
     [{ node: {} }, TypeError],
     [{ room: undefined }, TypeError],
     [{ room: '' }, RangeError],
@@ -41,6 +41,9 @@ describe('options', () => {
     [{ awareness: {} }, TypeError],
     [{ params: { token: 5 } }, TypeError],
     [{ params: 'token' }, TypeError],
+    [{ user: 'ann' }, TypeError],
+    [{ user: '', node: undefined }, RangeError],
+    [{ user: 7, node: undefined }, TypeError],
     [{ fallback: 'yes' }, TypeError],
     [{ WebSocket: {} }, TypeError],
     [{ disableBc: true }, TypeError],

@@ -14,7 +14,8 @@ async function start(role = 'leader') {
     Tab,
     Tab,
   ];
-  const { node, room } = first;
+  const { room } = first;
+  const node = cluster.sim.node(id);
   const options = { node, room, url: 'ws://server', WebSocket: cluster.wires.socketClass(id) };
 
   function create(doc = new Y.Doc()): DoyenProvider {

@@ -20,7 +20,7 @@ export class FaultWarnings {
   }
 
   /** Applies the rate limit, and returns whether `fault` may be logged. */
-  admit({ code, message }: FaultEvent, now: number): boolean {
+  admit({ code, message }: Readonly<Record<'code' | 'message', string>>, now: number): boolean {
     let window = this.#windows.get(code);
     if (!window || now >= window.endsAt) {
       window = { endsAt: now + WINDOW_MS, messages: new Set() };

@@ -8,9 +8,14 @@ export type ProviderFaultCode =
   | 'too-large'
   /**
    * The leader has not opened this room or has disconnected, so edits cannot reach the server.
-   * Open the room on every member, or use one cluster per document.
+   * Omit the `node` option, or use one cluster per document.
    */
   | 'leader-absent'
+  /**
+   * A provider without `node` could not join the other tabs, usually because IndexedDB is failing. It
+   * retries with backoff, and after six failures it connects without them.
+   */
+  | 'join-failed'
   /**
    * The server's gate has admitted a newer leader. This is normal after a failover. If it repeats,
    * give clusters that cannot reach each other different names, or set `fallback`.

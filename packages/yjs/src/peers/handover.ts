@@ -24,8 +24,9 @@ export class Handover implements Advisor {
     const { signal } = this.#lifetime;
     this.review = adviseHandover(node, this, signal);
     // A closed provider for this room may still be asking for a handover that is no longer needed.
-    LIFETIMES.get(room.channel)?.abort();
-    LIFETIMES.set(room.channel, this.#lifetime);
+    const channel = room.channelOn(node);
+    LIFETIMES.get(channel)?.abort();
+    LIFETIMES.set(channel, this.#lifetime);
     node.leadership.addEventListener('change', () => this.#onLeaderChange(), { signal });
   }
 

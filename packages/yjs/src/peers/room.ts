@@ -47,39 +47,42 @@ export interface RoomListener {
 export class Room {
   readonly participants = new Map<string, Participant>();
   readonly name: string;
-  readonly channel: Channel;
+  /** The node on which the room was last opened. `null` until then. */
+  node: DoyenNode | null = null;
   /** A random ID that changes each time this node connects. */
   session = 0;
-  readonly #node: DoyenNode;
   readonly #listener: RoomListener;
+  #channel: Channel | undefined;
   /** Aborts when the room closes. */
   #subscription: AbortController | undefined;
   /** Aborts when this node disconnects; `null` while it is disconnected. */
   #connection: AbortController | null = null;
 
-  constructor(parts: {
-    readonly node: DoyenNode;
-    readonly name: string;
-    readonly listener: RoomListener;
-  }) {
-    this.#node = parts.node;
-    this.name = parts.name;
-    this.channel = parts.node.channel(CHANNEL_PREFIX + parts.name);
-    this.#listener = parts.listener;
+  constructor(name: string, listener: RoomListener) {
+    this.name = name;
+    this.#listener = listener;
   }
 
-  /** Starts to answer other members. A closed room can be opened again. */
-  open(): void {
+  /** Returns the same object for a node and a room name. */
+  channelOn(node: DoyenNode): Channel {
+    return node.channel(CHANNEL_PREFIX + this.name);
+  }
+
+  /** Starts to answer other members. A closed room can be opened again, also on another node. */
+  open(node: DoyenNode): void {
+    this.node = node;
+    this.#channel = this.channelOn(node);
     this.#subscription = new AbortController();
     const { signal } = this.#subscription;
-    this.channel.addEventListener('message', (event) => this.#receive(event), { signal });
+    this.#channel.addEventListener('message', (event) => this.#receive(event), { signal });
   }
 
-  connect(): void {
+  /** @param node - The node on which the room is open. */
+  connect(node: DoyenNode): void {
     // The new ID reveals the reconnect to members that missed the `bye`.
     this.session = uint32();
     this.#connection = new AbortController();
-    this.#listen(this.#connection.signal);
+    this.#listen(node, this.#connection.signal);
   }
 
   disconnect(): void {
@@ -95,17 +98,17 @@ export class Room {
 
   /** Sends to every other cluster member, whether or not it is a known participant. */
   sendToMembers(message: RoomMessage): void {
-    for (const { id } of this.#node.members) this.send(id, message);
+    for (const { id } of this.node?.members ?? []) this.send(id, message);
   }
 
   sendToNonParticipants(message: RoomMessage): void {
-    for (const { id } of this.#node.members) {
+    for (const { id } of this.node?.members ?? []) {
       if (!this.participants.has(id)) this.send(id, message);
     }
   }
 
   send(memberId: string, message: RoomMessage): void {
-    if (memberId !== this.#node.id) this.#post(memberId, encodeMessage(message, this.session));
+    if (memberId !== this.node?.id) this.#post(memberId, encodeMessage(message, this.session));
   }
 
   /** Sends to all participants, except that an `update` skips those that are behind. */
@@ -122,46 +125,47 @@ export class Room {
   }
 
   get isLeader(): boolean {
-    return this.#node.leadership.current?.instance === this.#node.instance;
+    return this.node !== null && this.node.leadership.current?.instance === this.node.instance;
   }
 
   /** The leader, when it is another node that has the room open. */
   get leader(): Participant | undefined {
-    const { current } = this.#node.leadership;
+    const current = this.node?.leadership.current;
     const participant = current ? this.participants.get(current.id) : undefined;
     return participant?.instance === current?.instance ? participant : undefined;
   }
 
   /** Whether the leader is another node that is not a known participant. */
   get isLeaderAbsent(): boolean {
-    return this.#node.leadership.current !== null && !this.isLeader && !this.leader;
+    return Boolean(this.node?.leadership.current) && !this.isLeader && !this.leader;
   }
 
-  #listen(signal: AbortSignal): void {
+  #listen(node: DoyenNode, signal: AbortSignal): void {
+    const channel = this.channelOn(node);
     const options = { signal };
     const listener = this.#listener;
     const known = (act: (participant: Participant) => void) => (event: { readonly from: Member }) =>
       this.#with(event.from, act);
-    this.channel.addEventListener(
+    channel.addEventListener(
       'gap',
       known((from) => listener.missed(from)),
       options,
     );
-    this.channel.addEventListener(
+    channel.addEventListener(
       'dropped',
       known((from) => listener.missed(from)),
       options,
     );
     for (const type of ['memberalive', 'linkchange'] as const) {
-      this.#node.addEventListener(
+      node.addEventListener(
         type,
         ({ member }) => this.#with(member, (from) => listener.rerouted(from)),
         options,
       );
     }
-    this.#node.addEventListener('memberjoin', ({ member }) => listener.joined(member.id), options);
-    this.#node.addEventListener('memberleave', ({ member }) => this.#remove(member), options);
-    this.#node.leadership.addEventListener('change', () => listener.leaderChanged(), options);
+    node.addEventListener('memberjoin', ({ member }) => listener.joined(member.id), options);
+    node.addEventListener('memberleave', ({ member }) => this.#remove(member), options);
+    node.leadership.addEventListener('change', () => listener.leaderChanged(), options);
   }
 
   #receive({ from, data }: { readonly from: Member; readonly data: Uint8Array }): void {
@@ -207,7 +211,7 @@ export class Room {
 
   #post(memberId: string, bytes: Uint8Array): void {
     if (bytes.length > MAX_MESSAGE_BYTES) return this.#tooLarge(memberId, bytes.length);
-    if (this.channel.send(memberId, bytes) === 'sent') return;
+    if (this.#channel?.send(memberId, bytes) === 'sent') return;
     const participant = this.participants.get(memberId);
     if (!participant || participant.isBehind) return;
     participant.isBehind = true;

@@ -6,6 +6,7 @@ import { AUTH, CONNECTING, HocuspocusSocket, MESSAGE, OPEN } from './hocuspocus-
 interface Target {
   readonly url: string;
   readonly room: string;
+  readonly user: string | undefined;
   readonly token: string | (() => string | Promise<string>);
   readonly WebSocket: WebSocketConstructor;
 }
@@ -58,7 +59,7 @@ class HocuspocusChannel {
     this.#login = login;
     this.#socket = isAlone
       ? new HocuspocusSocket(new WebSocket(url) as WebSocket)
-      : HocuspocusSocket.for(WebSocket, url, room);
+      : HocuspocusSocket.for(target, room);
     this.#socket.attach(room, {
       opened: () => {
         this.readyState = OPEN;

@@ -14,6 +14,14 @@ export interface SocketListener {
   closed(code: number, reason: string): void;
 }
 
+/** Documents share a socket only if these are equal. */
+interface Pool {
+  readonly WebSocket: WebSocketConstructor;
+  readonly url: string;
+  /** Cookies are sent once per socket, so another user's document would be opened under this login. */
+  readonly user: string | undefined;
+}
+
 /**
  * A WebSocket to a Hocuspocus server, shared by the documents that this page leads (Y18). Each frame
  * starts with a document name, and the server authenticates each document separately.
@@ -32,15 +40,16 @@ export class HocuspocusSocket {
   /** The latest tokens sent. A close reason reaches every document, and could quote any of them. */
   readonly #tokens = new Set<string>();
 
-  /** Returns a socket to `url` that can take the document, and opens one if there is none. */
-  static for(WebSocket: WebSocketConstructor, url: string, name: string): HocuspocusSocket {
+  /** Returns a socket of the pool that can take the document, and opens one if there is none. */
+  static for({ WebSocket, url, user }: Pool, name: string): HocuspocusSocket {
+    const key = JSON.stringify([url, user]);
     const open = openSockets.get(WebSocket) ?? new Map<HocuspocusSocket, string>();
     openSockets.set(WebSocket, open);
-    for (const [socket, to] of open) if (to === url && socket.#accepts(name)) return socket;
+    for (const [socket, to] of open) if (to === key && socket.#accepts(name)) return socket;
     const socket: HocuspocusSocket = new HocuspocusSocket(new WebSocket(url) as WebSocket, () =>
       open.delete(socket),
     );
-    open.set(socket, url);
+    open.set(socket, key);
     return socket;
   }
 
@@ -157,5 +166,5 @@ const CLOSE_REPLY = encoding.encode((encoder) => {
 const MAX_DOCUMENTS = 1024;
 const SLOW_HANDSHAKE_MS = 5000;
 
-/** Each socket with its URL, by the class that opened it. */
+/** Each socket with its URL and user, by the class that opened it. */
 const openSockets = new WeakMap<WebSocketConstructor, Map<HocuspocusSocket, string>>();

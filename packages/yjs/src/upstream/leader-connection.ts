@@ -1,4 +1,4 @@
-import type { DoyenError, DoyenNode, Term } from '@doyen/core';
+import type { DoyenError, Term } from '@doyen/core';
 import { FencedError } from '@doyen/core/fence';
 import type { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
@@ -13,16 +13,17 @@ import { Uplink, type UplinkListener } from './uplink.ts';
 
 export interface LeaderConnectionListener<ChangeCounts>
   extends Omit<UplinkListener<ChangeCounts>, 'closed' | 'malformed'> {
+  /** Whether the cluster has no other member. */
+  isLastMember(): boolean;
   fault(fault: ProviderFault): void;
 }
 
-interface Target extends Pick<ProviderOptions, 'node' | 'room' | 'fallback'> {
+interface Target extends Pick<ProviderOptions, 'room' | 'fallback'> {
   readonly endpoint: Endpoint;
 }
 
 /** Keeps a server connection open while this node is the leader, and only then (Y1). */
 export class LeaderConnection<ChangeCounts> {
-  readonly #node: DoyenNode;
   readonly #target: Target;
   readonly #content: { readonly doc: Y.Doc; readonly awareness: Awareness };
   readonly #listener: LeaderConnectionListener<ChangeCounts>;
@@ -41,7 +42,6 @@ export class LeaderConnection<ChangeCounts> {
     readonly content: { readonly doc: Y.Doc; readonly awareness: Awareness };
     readonly listener: LeaderConnectionListener<ChangeCounts>;
   }) {
-    this.#node = parts.target.node;
     this.#target = parts.target;
     this.#content = parts.content;
     this.#listener = parts.listener;
@@ -151,7 +151,7 @@ export class LeaderConnection<ChangeCounts> {
         signal.removeEventListener('abort', abort);
         this.#uplink = null;
         const isLeaving = ending === INTERRUPTED && isLeave(term.signal.reason);
-        const isLast = isLeaving && this.#node.members.length === 1;
+        const isLast = isLeaving && this.#listener.isLastMember();
         uplink.close({ isLeaving, isLast });
         resolve(ending);
       };

@@ -23,6 +23,11 @@ import { systemBrowser } from './system-browser.ts';
 /** Set by `fakeTabs()`. */
 export const testDouble: { join: typeof join | null } = { join: null };
 
+/** Whether `join()` has tabs to join: a browser's, or those of `fakeTabs()`. */
+export function hasTabs(): boolean {
+  return Boolean(testDouble.join) || isBrowser();
+}
+
 /**
  * Joins the same-origin tabs, frames and workers of this browser. One of them is elected, and leads
  * for as long as it is open and responsive.

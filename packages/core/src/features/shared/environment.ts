@@ -1,14 +1,13 @@
-import { testDouble } from '../../engines/tabs/join.ts';
+import { hasTabs, testDouble } from '../../engines/tabs/join.ts';
 import type { JoinTabsOptions } from '../../engines/tabs/options.ts';
 import type { DoyenNode } from '../../node/node.ts';
 import { openChannel } from '../../platform/denied-storage.ts';
-import { isBrowser } from '../../platform/runtime.ts';
 import { joinCurrentTabs } from './site-data.ts';
 
 /** How resources reach other tabs. Under `fakeTabs()`, those are in an in-memory browser. */
 export const environment = {
   /** False during server rendering. */
-  isBrowser: (): boolean => Boolean(testDouble.join) || isBrowser(),
+  isBrowser: hasTabs,
   join: (options: JoinTabsOptions): Promise<DoyenNode> =>
     (testDouble.join ?? joinCurrentTabs)(options),
   /** Listens on a BroadcastChannel until `signal` aborts. Fake tabs have no workers to hear from. */
