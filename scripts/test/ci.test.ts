@@ -20,23 +20,29 @@ function ciRun(lines: readonly string[], code: number) {
 }
 
 /** Runs everything. Twelve tests pass, and then the installed Node's npm runs `script`. */
-function fullRun(script: string, { canInstall = true } = {}) {
-  stub('npm', 'echo 12 passed, 0 failed');
+function fullRun(
+  script: string,
+  { canInstall = true, first = 'echo 12 passed, 0 failed', lastLines = 1 } = {},
+) {
+  stub('npm', first);
   stub('newer-npm', `[ "$*" = 'test -- unit isolated io' ] || exit 2\n${script}`);
   const install = `while [ "$1" != --prefix ]; do shift; done
     mkdir -p "$2/bin" && cp '${folder}/newer-npm' "$2/bin/npm"`;
   stub('micromamba', canInstall ? install : 'exit 1');
-  return run([]);
+  return run([], lastLines);
 }
 
-async function run(suites: string[]) {
+async function run(suites: string[], lastLines = 1) {
   const PATH = `${folder}:${process.env['PATH']}`;
   const ended = await command(path.join(root, '.ci/run'), suites, {
     limitMs: 60_000,
     quiet: true,
     env: { PATH },
   });
-  return { code: ended.code, last: ended.output.trimEnd().split('\n').at(-1) };
+  return {
+    code: ended.code,
+    last: ended.output.trimEnd().split('\n').slice(-lastLines).join('\n'),
+  };
 }
 
 describe.runIf(process.platform === 'linux')('.ci/run', () => {
@@ -75,6 +81,15 @@ describe.runIf(process.platform === 'linux')('.ci/run', () => {
     ['exit 137', 1, '12 passed, 1 failed'],
   ])('a full run adds the results of the newest Node: %s', async (script, code, last) => {
     expect(await fullRun(script)).toEqual({ code, last });
+  });
+
+  test('a full run repeats the failures of its first part at the end', async () => {
+    const failure = ['━━━ errors ━━━', 'AssertionError', '━━━ result ━━━', 'failed: a test'];
+    const first = `printf '%s\\n' '${failure.join("' '")}' '12 passed, 1 failed'; exit 1`;
+    expect(await fullRun('echo 5 passed, 0 failed', { first, lastLines: 5 })).toEqual({
+      code: 1,
+      last: [...failure, '17 passed, 1 failed'].join('\n'),
+    });
   });
 
   test('a full run fails if the newest Node cannot be installed', async () => {
