@@ -69,7 +69,11 @@ export const PROVIDER_RULES: Rules<ProviderOptions> = {
     isMet: isServerUrl,
     isSecret: true,
   },
-  user: { type: 'string', expected: 'a nonempty string', isMet: (value) => value !== '' },
+  user: {
+    type: 'string',
+    expected: 'a nonempty string',
+    isMet: (value) => typeof value === 'string' && value !== '',
+  },
   connect: BOOLEAN,
   awareness: { expected: 'an Awareness', isMet: (value) => hasMethods(value, 'getStates') },
   params: {

@@ -1,5 +1,5 @@
 import { DoyenError, type DoyenNode } from '@doyen/core';
-import { Alarm, abortable, Backoff, hasTabs, isBrowser, shortHash } from '@doyen/core/internal';
+import { Alarm, Backoff, hasTabs, isBrowser, shortHash } from '@doyen/core/internal';
 import { browserKey, join } from '@doyen/core/tabs';
 import { uuidv4 } from 'lib0/random';
 import type { ProviderOptions } from '../common/options.ts';
@@ -106,7 +106,12 @@ async function clusterKey(failures: number): Promise<string> {
   // Storage that stays broken must not keep edits from the server, so this tab connects by itself.
   if (failures >= FAILURES_BEFORE_ALONE) return uuidv4();
   // Browser bugs can leave an IndexedDB request pending forever.
-  return abortable(browserKey(), AbortSignal.timeout(KEY_TIMEOUT_MS));
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => reject(new Error('IndexedDB did not respond.')), KEY_TIMEOUT_MS);
+    browserKey()
+      .then(resolve, reject)
+      .finally(() => clearTimeout(timer));
+  });
 }
 
 const RETRY_MS = 500;

@@ -1,11 +1,8 @@
-import { browserKey, join } from '@doyen/core/tabs';
 import * as Y from 'yjs';
 import { hocuspocusProvider } from '../../../src/hocuspocus.ts';
 
 // The imports and placeholders of the guide's snippet. Each tab keeps its own token.
 Object.assign(globalThis, {
-  browserKey,
-  join,
   hocuspocusProvider,
   Y,
   userId: 'user',
