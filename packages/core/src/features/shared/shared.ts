@@ -27,6 +27,12 @@ type AnyOptions = SharedOptions<Record<string, unknown>, unknown, boolean>;
  * Nothing starts before the first listener, subscriber or call, so it is safe during server rendering. Call it
  * at module level: defining a name again replaces its factory, which is how hot reload works.
  *
+ * The leader is often a hidden tab, so a client that pauses there stops updating every tab. Pass
+ * `preferVisible`, or turn the client's pausing off:
+ * - `@microsoft/fetch-event-source`: `openWhenHidden: true`
+ * - Electric's `ShapeStream`: `runtimeVisibility: { subscribe: () => () => {} }`
+ * - TanStack Query's `refetchInterval`: `refetchIntervalInBackground: true` and `retry: false`
+ *
  * @param name - Identifies the resource within the origin.
  * @param factory - Opens the resource in the leading tab, and may return methods.
  * @param options - `initial` is required if the factory publishes a value.
@@ -56,6 +62,9 @@ export function shared<
 ): Keyed extends true ? (key: string) => Shared<Api, Value, Event> : Shared<Api, Value, Event>;
 /**
  * Defines a resource that has methods or events, but publishes no value.
+ *
+ * The leader is often a hidden tab. If the factory's client pauses there, turn its pausing off or
+ * pass `preferVisible`. The overload with options lists the clients that are known to pause.
  *
  * @param name - Identifies the resource within the origin.
  * @param factory - Opens the resource in the leading tab, and may return methods.

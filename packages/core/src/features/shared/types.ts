@@ -149,7 +149,8 @@ export interface SharedOptions<Api, Value, Keyed extends boolean> {
   readonly hangTimeoutMs?: number;
   /**
    * Makes a leader that has been hidden for `afterMs` hand over to a tab that has been visible for as
-   * long, which reopens the resource. Use it for a library whose own timers must not be throttled.
+   * long, which reopens the resource. Use it for a client that pauses in a hidden tab, or whose own
+   * timers must not be throttled.
    * @defaultValue disabled
    */
   readonly preferVisible?: { readonly afterMs: number };
