@@ -100,10 +100,17 @@ export class WorkerTimer {
 
   /** Releases the worker. Pending and future timers still fire, as plain timers. */
   close(): void {
-    this.#watching?.abort();
-    this.#thread?.release(this.#client);
-    this.#thread = null;
     this.#timers.clear();
+    this.releaseIfIdle();
+    this.#thread = null;
+  }
+
+  /** Releases the worker and the page listener if no timer is pending. The next timer restores them. */
+  releaseIfIdle(): void {
+    if (this.#timers.size > 0) return;
+    this.#watching?.abort();
+    this.#watching = undefined;
+    this.#thread?.release(this.#client);
   }
 
   #watchVisibility(): void {
@@ -130,7 +137,17 @@ export class Alarm {
 
   constructor(callback: () => void, delayMs: number) {
     alarmTimers ??= new WorkerTimer();
-    this.cancel = alarmTimers.set(callback, delayMs);
+    const timers = alarmTimers;
+    const cancel = timers.set(() => {
+      this.cancel();
+      callback();
+    }, delayMs);
+    this.cancel = () => {
+      cancel();
+      // Nobody closes the shared timers, so the last alarm releases them. Doing that synchronously
+      // would restart the worker whenever one alarm replaces another.
+      queueMicrotask(() => timers.releaseIfIdle());
+    };
   }
 }
 

@@ -139,6 +139,21 @@ describe('timers of a hidden page', () => {
     expect(fired).toEqual(['chosen']);
   });
 
+  it('B3: the last alarm ends the worker, unless another replaces it', async () => {
+    new Alarm(() => fired.push('canceled'), 100).cancel();
+    new Alarm(() => fired.push('replacement'), 100);
+    await Promise.resolve();
+    expect(workers.map(({ isTerminated }) => isTerminated)).toEqual([false]);
+    workers[0]?.answer(1);
+    await Promise.resolve();
+    const later = new Alarm(() => fired.push('later'), 100);
+    expect(workers.map(({ isTerminated }) => isTerminated)).toEqual([true, false]);
+    later.cancel();
+    await Promise.resolve();
+    expect(workers.map(({ isTerminated }) => isTerminated)).toEqual([true, true]);
+    expect(fired).toEqual(['replacement']);
+  });
+
   it('setTimerWorker() rejects a URL', () => {
     expect(() => setTimerWorker('/timers.js' as never)).toThrow(
       'setTimerWorker(): createWorker must be a function',
