@@ -1,5 +1,5 @@
 import { DoyenError, type DoyenNode } from '@doyen/core';
-import { runOnLeader } from '@doyen/core/internal';
+import { Alarm, runOnLeader } from '@doyen/core/internal';
 import type { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
 import type { ProviderFault } from './common/fault.ts';
@@ -43,7 +43,8 @@ export class RoomSession implements Session {
   #handover: Handover | null = null;
   /** Aborts when this node disconnects; `null` while it is disconnected. */
   #connection: AbortController | null = null;
-  #ticker: ReturnType<typeof setInterval> | undefined;
+  /** An interval would run once a minute in a hidden page, and its cursor would expire (Y3c). */
+  #ticker: Alarm | undefined;
   /** The number of ticks for which the leader has not been a participant. */
   #absentTicks = 0;
   /** Identifies the last fault that was emitted on a remote leader's behalf. */
@@ -100,7 +101,7 @@ export class RoomSession implements Session {
     const connection = new AbortController();
     this.#connection = connection;
     this.#absentTicks = 0;
-    this.#ticker = setInterval(() => this.#tick(), TICK_MS);
+    this.#ticker = new Alarm(() => this.#tick(), TICK_MS);
     this.#room.connect(node);
     this.#noteLeader();
     this.#handover?.reset();
@@ -118,7 +119,7 @@ export class RoomSession implements Session {
     this.#isReconnectPending = false;
     if (!connection) return;
     this.#connection = null;
-    clearInterval(this.#ticker);
+    this.#ticker?.cancel();
     this.#replica.flush();
     this.#room.disconnect();
     // Close the uplink before removing remote cursors, or the server would think their users left.
@@ -283,6 +284,7 @@ export class RoomSession implements Session {
   }
 
   #tick(): void {
+    this.#ticker = new Alarm(() => this.#tick(), TICK_MS);
     this.#replica.tick();
     this.#presence.tick();
     if (!this.#room.isLeaderAbsent) return;

@@ -129,14 +129,16 @@ export class Presence {
   }
 
   /**
-   * Requests renewal of states that are about to expire. Hidden pages renew late because their
-   * timers are throttled, but they answer messages promptly. Call every few seconds.
+   * Keeps states from expiring, because y-protocols renews them with an interval that is throttled in a
+   * hidden page (Y3c). A member without a timer worker ticks late too, but answers a request promptly.
+   * Call every few seconds.
    */
   tick(): void {
-    const { room } = this.#context;
+    const { awareness, room } = this.#context;
     for (const { id, clientId } of room.participants.values()) {
-      if (clientId !== null && this.#isOutdated(clientId)) room.send(id, { type: 'renew' });
+      if (clientId !== null && this.#ageMs(clientId) > OVERDUE_MS) room.send(id, { type: 'renew' });
     }
+    if (awareness.getLocalState() && this.#ageMs(awareness.clientID) >= RENEW_MS) this.renew();
   }
 
   readonly #onUpdate = (
@@ -166,9 +168,9 @@ export class Presence {
     return { type: 'presences', update: encodeAwarenessUpdate(awareness, clients) };
   }
 
-  #isOutdated(client: number): boolean {
+  #ageMs(client: number): number {
     const lastUpdated = this.#context.awareness.meta.get(client)?.lastUpdated;
-    return lastUpdated !== undefined && Date.now() - lastUpdated > OUTDATED_MS;
+    return lastUpdated === undefined ? 0 : Date.now() - lastUpdated;
   }
 
   #handleUpdate(
@@ -225,8 +227,10 @@ function clientsOf(update: Uint8Array): number[] {
 /** The clock of each document's local state when it last disconnected. */
 const lastClocks = new WeakMap<Awareness['doc'], number>();
 
-/** States expire after 30 s, and owners normally renew them after 15 s. */
-const OUTDATED_MS = 20_000;
+/** As in y-protocols, an owner renews its state halfway through the 30 s after which it expires. */
+const RENEW_MS = 15_000;
+/** One tick later, so that members do not all request a renewal that is about to happen anyway. */
+const OVERDUE_MS = RENEW_MS + 5_000;
 /** The maximum number of clients in one update. */
 const MAX_CLIENTS = 1_024;
 /** Well above the number of participants expected to leave during one outage. */

@@ -1,3 +1,4 @@
+import { Alarm } from '@doyen/core/internal';
 import * as Y from 'yjs';
 import { includes, type Ranges, readUpdate } from '../common/update.ts';
 
@@ -25,7 +26,8 @@ export class ConfirmationTracker<ChangeCounts> {
   /** Whether the document or its change counts have changed since the last query. */
   #isDirty = true;
   #isCovered = false;
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  /** A hidden leader's own timers would delay every tab's confirmations, and let the socket time out (Y1a). */
+  #timer: Alarm | undefined;
   /** When the last reply arrived. The next query waits `#pauseMs` from then. */
   #answeredAt = 0;
   #pauseMs = 0;
@@ -36,7 +38,7 @@ export class ConfirmationTracker<ChangeCounts> {
   }
 
   close(): void {
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
   }
 
   /** Call when the document changes, unless the update came from the server. */
@@ -99,8 +101,8 @@ export class ConfirmationTracker<ChangeCounts> {
   }
 
   #schedule(ms: number): void {
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#ask(), ms);
+    this.#timer?.cancel();
+    this.#timer = new Alarm(() => this.#ask(), ms);
   }
 
   #ask(): void {

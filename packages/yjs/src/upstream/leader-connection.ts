@@ -1,5 +1,6 @@
 import type { DoyenError, Term } from '@doyen/core';
 import { FencedError } from '@doyen/core/fence';
+import { Alarm } from '@doyen/core/internal';
 import type { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
 import type { ConnectionFault, ProviderFault, ProviderFaultCode } from '../common/fault.ts';
@@ -123,7 +124,7 @@ export class LeaderConnection<ChangeCounts> {
   /** Makes one connection attempt with fresh credentials. Resolves when it ends or is interrupted. */
   async #connect(context: AttemptContext): Promise<Ending> {
     const { signal, retries } = context;
-    const watchdog = setTimeout(
+    const watchdog = new Alarm(
       () => retries.reportStuck(this.#uplink?.stage ?? 'params'),
       STUCK_MS,
     );
@@ -135,7 +136,7 @@ export class LeaderConnection<ChangeCounts> {
     } catch (cause) {
       return { type: 'threw', cause };
     } finally {
-      clearTimeout(watchdog);
+      watchdog.cancel();
     }
   }
 
@@ -308,15 +309,15 @@ function gateParams({ token }: Term, isGuest: boolean): Record<string, string> {
   };
 }
 
-/** Resolves after `ms`, or as soon as `signal` aborts. */
+/** Resolves after `ms` even in a hidden page (Y1a), or as soon as `signal` aborts. */
 function sleep(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {
-      clearTimeout(timer);
+      timer.cancel();
       signal.removeEventListener('abort', done);
       resolve();
     };
-    const timer = setTimeout(done, ms);
+    const timer = new Alarm(done, ms);
     signal.addEventListener('abort', done, { once: true });
     if (signal.aborted) done();
   });

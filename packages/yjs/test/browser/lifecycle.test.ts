@@ -206,5 +206,5 @@ describe('hidden tabs throttled to one timer per minute', { timeout: 150_000 }, 
 const RECONNECT_MS = 1_000;
 /** Far below the one-minute throttle. An idle machine needs tens of milliseconds. */
 const AT_SERVER_MS = 2_000;
-/** Includes confirmation, which waits for a hidden page's one-second timers. */
+/** Includes the server's confirmation. */
 const EVERYWHERE_MS = 5_000;
