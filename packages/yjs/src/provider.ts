@@ -91,7 +91,8 @@ export class DoyenProvider extends ObservableV2<{
   readonly #membership: Membership;
   readonly #warnings = new FaultWarnings();
   readonly #waiters = new Set<(error?: { readonly reason: unknown }) => void>();
-  #emitted = { status: 'connecting' as Status, isSynced: false, unsynced: 0 };
+  /** The value that each event last reported. */
+  readonly #emitted = { status: 'connecting' as Status, synced: false, sync: false, unsynced: 0 };
   #isDestroyed = false;
 
   /** @internal Use `doyenProvider()`. */
@@ -249,10 +250,11 @@ export class DoyenProvider extends ObservableV2<{
     this.#membership.close();
     this.#session.close();
     this.doc.off('destroy', this.#destroy);
-    if (!this.#options.awareness) this.awareness.destroy();
     for (const done of [...this.#waiters]) done({ reason: destroyed() });
     this.#refresh();
     super.destroy();
+    // Last, because it runs the application's listeners, which may throw.
+    if (!this.#options.awareness) this.awareness.destroy();
   }
 
   /** The node can end before its `statechange` event has destroyed the provider. */
@@ -277,17 +279,22 @@ export class DoyenProvider extends ObservableV2<{
 
   readonly #destroy = (): void => this.destroy();
 
-  /** Emits an event for each public property that has changed. */
+  /** Emits an event for each public property that has changed. A listener can change them again. */
   #refresh(): void {
-    const before = this.#emitted;
-    const { status, synced: isSynced, unsynced } = this;
-    this.#emitted = { status, isSynced, unsynced };
-    if (status !== before.status) this.#emitSafely('status', [{ status }]);
-    if (isSynced !== before.isSynced) {
-      this.#emitSafely('synced', [isSynced]);
-      this.#emitSafely('sync', [isSynced]);
+    const emitted = this.#emitted;
+    if (this.status !== emitted.status) {
+      emitted.status = this.status;
+      this.#emitSafely('status', [{ status: emitted.status }]);
     }
-    if (unsynced !== before.unsynced) this.#emitSafely('unsynced', [unsynced]);
+    for (const name of ['synced', 'sync'] as const) {
+      if (this.synced === emitted[name]) continue;
+      emitted[name] = this.synced;
+      this.#emitSafely(name, [emitted[name]]);
+    }
+    if (this.unsynced !== emitted.unsynced) {
+      emitted.unsynced = this.unsynced;
+      this.#emitSafely('unsynced', [emitted.unsynced]);
+    }
     for (const done of [...this.#waiters]) done();
   }
 

@@ -51,6 +51,8 @@ export class RoomSession implements Session {
   #relayedFault = '';
   /** `reconnect()` was called before the leader was known, as it is on a new provider. */
   #isReconnectPending = false;
+  /** No leader has been heard from since `connect()`. */
+  #isNewcomer = false;
   /** `false` once this node has synced with the server or followed a leader, which may have (Y3d). */
   #isFirstConnection = true;
 
@@ -101,6 +103,7 @@ export class RoomSession implements Session {
     const connection = new AbortController();
     this.#connection = connection;
     this.#absentTicks = 0;
+    this.#isNewcomer = !this.#room.isLeader;
     this.#ticker = new Alarm(() => this.#tick(), TICK_MS);
     this.#room.connect(node);
     this.#noteLeader();
@@ -110,7 +113,7 @@ export class RoomSession implements Session {
     // It rejects only on disconnect, and if the node has ended. `status` reports both.
     if (upstream)
       runOnLeader(node, (term) => upstream.run(term), connection.signal).catch(() => undefined);
-    // Last, because it runs the application's awareness listeners, which may throw or disconnect.
+    // Last, because it runs the application's awareness listeners, which may disconnect.
     this.#presence.open();
   }
 
@@ -120,7 +123,7 @@ export class RoomSession implements Session {
     if (!connection) return;
     this.#connection = null;
     this.#ticker?.cancel();
-    this.#replica.flush();
+    this.#replica.end();
     this.#room.disconnect();
     // Close the uplink before removing remote cursors, or the server would think their users left.
     connection.abort(new DoyenError('left', 'the document was disconnected'));
@@ -225,7 +228,7 @@ export class RoomSession implements Session {
         this.#noteLeader();
         this.#replica.leaderChanged();
         // A new term makes its own attempt, with fresh credentials.
-        if (this.#room.isLeader) this.#isReconnectPending = false;
+        if (this.#room.isLeader) this.#isReconnectPending = this.#isNewcomer = false;
         this.#followLeader();
         changed();
       },
@@ -274,8 +277,11 @@ export class RoomSession implements Session {
   #followLeader(): void {
     const { leader } = this.#room;
     if (!leader || !this.#upstream) return;
-    if (this.#isReconnectPending) this.reconnect();
     const { failure } = leader.server;
+    // A tab that opens while the leader is refused has often just logged in (Y15a).
+    const mayHaveLogin = this.#isNewcomer && failure?.fault.code === 'refused';
+    this.#isNewcomer = false;
+    if (this.#isReconnectPending || mayHaveLogin) this.reconnect();
     if (!failure) return;
     const key = [leader.instance, leader.session, this.#room.session, failure.serial].join();
     if (key === this.#relayedFault) return;

@@ -54,6 +54,33 @@ describe('under fakeTabs()', () => {
     expect([provider.node, provider.status]).toEqual([null, 'disconnected']);
   });
 
+  test('Y5b, Y20b: an awareness listener that throws keeps a provider neither from joining nor from leaving', async () => {
+    onTestFinished(fakeTabs().close);
+    const [provider] = [open(), open()];
+    const faults = new Set<string>();
+    provider.on('fault', ({ code }) => faults.add(code));
+    const listener = () => {
+      throw new Error('A bug in the app');
+    };
+    provider.awareness.on('update', listener);
+    onTestFinished(() => provider.awareness.off('update', listener));
+    await expect.poll(() => provider.awareness.getStates().size).toBe(2);
+    const { node } = provider;
+    provider.disconnect();
+    await expect.poll(() => node?.state).toBe('left');
+    expect([...faults]).toEqual(['apply-failed']);
+  });
+
+  test('Y9a: the last events tell the truth when a listener disconnects', async () => {
+    onTestFinished(fakeTabs().close);
+    const provider = open();
+    let isSynced = false;
+    provider.on('sync', (value) => (isSynced = value));
+    provider.on('synced', () => provider.disconnect());
+    await expect.poll(() => provider.status, { timeout: 10_000 }).toBe('disconnected');
+    expect(isSynced).toBe(false);
+  });
+
   test('Y20c: a node that fails is replaced, and one that leaves ends the provider', async () => {
     onTestFinished(fakeTabs().close);
     const provider = open();
@@ -61,7 +88,7 @@ describe('under fakeTabs()', () => {
     provider.on('fault', ({ cause }) => faults.push(cause));
     await expect.poll(() => provider.status).toBe('connected');
     const first = provider.node;
-    Object(first?.engine).onFailure('storage-cleared', 'Site data was cleared.');
+    Object(first?.engine).onFailure('duplicate-id', 'Another tab has this id.');
     expect(faults).toEqual([expect.any(DoyenError)]);
     expect([provider.node, provider.status]).toEqual([null, 'connecting']);
     await expect.poll(() => provider.status, { timeout: 10_000 }).toBe('connected');

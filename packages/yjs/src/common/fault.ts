@@ -13,7 +13,7 @@ export type ProviderFaultCode =
   | 'leader-absent'
   /**
    * A provider without `node` could not join the other tabs, usually because IndexedDB is failing. It
-   * retries with backoff, and after six failures it connects without them.
+   * retries with backoff, and after 10 s it connects without them.
    */
   | 'join-failed'
   /**

@@ -41,7 +41,7 @@ export class OwnNode implements Membership {
   }
 
   connect(): void {
-    void this.#join(0, new Backoff({ baseMs: RETRY_MS }));
+    void this.#join(new Backoff(RETRY), performance.now() + ALONE_AFTER_MS);
   }
 
   disconnect(): void {
@@ -55,13 +55,14 @@ export class OwnNode implements Membership {
     this.disconnect();
   }
 
-  async #join(failures: number, backoff: Backoff): Promise<void> {
+  /** @param aloneAt - When to stop trying to join the other tabs. */
+  async #join(backoff: Backoff, aloneAt: number): Promise<void> {
     const attempt = new AbortController();
     const { signal } = attempt;
     this.#attempt = attempt;
     const onFailure = (cause: unknown): void => {
       // Set first, so that a listener which disconnects can cancel it.
-      this.#retry = new Alarm(() => this.#join(failures + 1, backoff), backoff.nextDelayMs());
+      this.#retry = new Alarm(() => this.#join(backoff, aloneAt), backoff.nextDelayMs());
       this.#release(attempt);
       const message = `Could not join this browser's other tabs, and will try again. Until then, edits are not sent. ${cause}`;
       this.#listener.fault({ code: 'join-failed', message, cause });
@@ -70,7 +71,7 @@ export class OwnNode implements Membership {
     let node: DoyenNode;
     try {
       // The name appears in locks, logs and the server's URL, so it must not reveal its parts.
-      const cluster = `yjs/${shortHash(this.#identity + (await clusterKey(failures)))}`;
+      const cluster = `yjs/${shortHash(this.#identity + (await clusterKey(aloneAt)))}`;
       node = await join({ cluster, signal });
     } catch (cause) {
       return signal.aborted ? undefined : onFailure(cause);
@@ -79,6 +80,9 @@ export class OwnNode implements Membership {
     node.addEventListener(
       'statechange',
       ({ state, error }) => {
+        // Aborting makes a follower leave synchronously, before this listener has been removed.
+        if (signal.aborted) return;
+        if (error?.code === 'storage-cleared') hasStaleLocks = true;
         if (state === 'failed') onFailure(error);
         else if (state === 'left') this.#listener.ended();
         else this.#listener.changed();
@@ -100,11 +104,11 @@ export class OwnNode implements Membership {
 }
 
 /** Separates browsers, whose leaders would otherwise fence each other at the server's gate. */
-async function clusterKey(failures: number): Promise<string> {
+async function clusterKey(aloneAt: number): Promise<string> {
   // Under fakeTabs(), there may be no IndexedDB.
   if (!isBrowser()) return '';
   // Storage that stays broken must not keep edits from the server, so this tab connects by itself.
-  if (failures >= FAILURES_BEFORE_ALONE) return uuidv4();
+  if (hasStaleLocks || performance.now() >= aloneAt) return uuidv4();
   // Browser bugs can leave an IndexedDB request pending forever.
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => reject(new Error('IndexedDB did not respond.')), KEY_TIMEOUT_MS);
@@ -114,7 +118,9 @@ async function clusterKey(failures: number): Promise<string> {
   });
 }
 
-const RETRY_MS = 500;
-/** With backoff, about 13 s of failures. */
-const FAILURES_BEFORE_ALONE = 6;
-const KEY_TIMEOUT_MS = 5_000;
+/** Once site data is cleared, this page cannot see the locks of newer tabs, so joining them would fail again (B8c). */
+let hasStaleLocks = false;
+
+const RETRY = { baseMs: 500, maxMs: 4_000 };
+const ALONE_AFTER_MS = 10_000;
+const KEY_TIMEOUT_MS = ALONE_AFTER_MS / 2;

@@ -57,7 +57,7 @@ export class Presence {
     awareness.off('update', this.#onUpdate);
     lastClocks.set(awareness.doc, awareness.meta.get(awareness.clientID)?.clock ?? 0);
     const others = [...awareness.getStates().keys()].filter((id) => id !== awareness.clientID);
-    removeAwarenessStates(awareness, others, origin);
+    this.#guard(() => removeAwarenessStates(awareness, others, origin));
     // Drop their clocks too, so that the same states are accepted after reconnecting.
     for (const id of others) awareness.meta.delete(id);
     this.#departed.clear();
@@ -69,12 +69,10 @@ export class Presence {
    */
   renew(memberId?: string): void {
     const { awareness } = this.#context;
-    this.#renewal = { memberId, state: awareness.getLocalState() };
-    try {
-      awareness.setLocalState(this.#renewal.state);
-    } finally {
-      this.#renewal = null;
-    }
+    const state = awareness.getLocalState();
+    this.#renewal = { memberId, state };
+    this.#guard(() => awareness.setLocalState(state));
+    this.#renewal = null;
   }
 
   /** Makes the member that has this client ID renew its state. */
@@ -125,7 +123,7 @@ export class Presence {
     if (clientId === null || this.isMember(clientId) || !awareness.meta.has(clientId)) return;
     if (this.#departed.size < MAX_DEPARTED) this.#departed.add(clientId);
     forget([clientId]);
-    removeAwarenessStates(awareness, [clientId], origin);
+    this.#guard(() => removeAwarenessStates(awareness, [clientId], origin));
   }
 
   /**
@@ -186,15 +184,16 @@ export class Presence {
       const message = `Ignored a malformed awareness update from ${id}.`;
       return fault({ code: 'malformed', message, member: id, cause });
     }
+    this.#guard(() => applyAwarenessUpdate(awareness, update, origin), { member: id });
+  }
+
+  /** Every change runs the application's listeners. One that throws would leave a connect or disconnect half done. */
+  #guard(change: () => void, about: Pick<ProviderFault, 'member'> = {}): void {
     try {
-      applyAwarenessUpdate(awareness, update, origin);
+      change();
     } catch (cause) {
-      fault({
-        code: 'apply-failed',
-        message: 'An awareness listener threw. See the cause.',
-        member: id,
-        cause,
-      });
+      const message = 'An awareness listener threw. See the cause.';
+      this.#context.fault({ code: 'apply-failed', message, cause, ...about });
     }
   }
 

@@ -113,6 +113,14 @@ export class Replica {
     this.discover();
   }
 
+  /** Sends the last local changes, before this node disconnects. */
+  end(): void {
+    this.flush();
+    const { leader } = this.#context.room;
+    // Updates were withheld from it, and this node will be gone by the time it asks for them.
+    if (leader?.isBehind && this.unconfirmed > 0) this.#sendState(leader);
+  }
+
   /** Asks one member, or all of them, to reply if they participate in the room. */
   discover(memberId?: string): void {
     this.#isDiscovering = true;
@@ -233,17 +241,24 @@ export class Replica {
   }
 
   #handleAsk(participant: Participant, ask: RoomMessage & { readonly type: 'ask' }): void {
+    if (!this.#sendState(participant, ask.stateVector)) return;
+    if (ask.isMutual) this.exchange(participant, { isMutual: false });
+  }
+
+  /** Sends what `known` lacks, by default everything. Returns `false` if that state vector is malformed. */
+  #sendState(participant: Participant, known?: Uint8Array): boolean {
     const { doc, room } = this.#context;
     this.flush();
     let update: Uint8Array;
     try {
-      update = Y.encodeStateAsUpdate(doc, ask.stateVector);
+      update = Y.encodeStateAsUpdate(doc, known);
     } catch (cause) {
-      return this.#malformed(participant, cause);
+      this.#malformed(participant, cause);
+      return false;
     }
     const stateVector = Y.encodeStateVector(doc);
     room.send(participant.id, { type: 'state', changes: this.#changes, stateVector, update });
-    if (ask.isMutual) this.exchange(participant, { isMutual: false });
+    return true;
   }
 
   #handleState(participant: Participant, state: RoomMessage & { readonly type: 'state' }): void {

@@ -188,6 +188,51 @@ it('Y9b, Y20b: a leader that disconnects is replaced, and sends its edits from i
   expect(warnings.flat().join()).not.toContain('lock was stolen');
 });
 
+it('Y9b, Y20b: a follower can disconnect and connect again', async () => {
+  await save(await edit(await chromium.open(), { room: 'follower' }), 'first');
+  const tab = await edit(await chromium.open(), { room: 'follower' });
+  await save(tab, 'second');
+  await tab.evaluate(() => {
+    provider.disconnect();
+    provider.doc.getText('text').insert(0, 'offline');
+    provider.connect();
+    return provider.whenSynced();
+  });
+  expect(server.text('follower')).toContain('offline');
+});
+
+it('Y20b: a follower that is destroyed sends the edits that waited behind a large one', async () => {
+  await save(await edit(await chromium.open(), { room: 'large' }), 'first');
+  const tab = await edit(await chromium.open(), { room: 'large' });
+  await save(tab, 'second');
+  await tab.evaluate(async () => {
+    provider.doc.getMap('files').set('photo', new Uint8Array(1_500_000));
+    await null;
+    provider.doc.getText('text').insert(0, 'caption');
+    provider.destroy();
+  });
+  await expect.poll(() => server.text('large'), EVENTUALLY).toContain('caption');
+});
+
+it('Y15a: a new tab with a valid token takes over from a leader whose token has expired', async () => {
+  const hocuspocus = await new HocuspocusServer().start();
+  onTestFinished(() => hocuspocus.stop());
+  const open = async (token: string) => {
+    const tab = await chromium.open();
+    await tab.evaluate(
+      (options) => {
+        Object.assign(globalThis, { provider: app.hocuspocusProvider(new app.Y.Doc(), options) });
+      },
+      { url: hocuspocus.url, room: 'room', user: 'ann', token },
+    );
+    return tab;
+  };
+  const old = await open('stale');
+  await old.waitForFunction(() => provider.connectionFault?.code === 'refused');
+  await open('valid');
+  await old.waitForFunction(() => provider.synced);
+});
+
 it('Y20b: StrictMode, two editors of one document and 40 switches leak nothing', async () => {
   const tab = await chromium.open();
   await tab.evaluate(() => app.countPlatform());
@@ -230,14 +275,31 @@ it('Y20c: a failed join is a fault, and is retried until the tab shares the sock
   expect(server.visits('outage')).toHaveLength(1);
 });
 
+it('Y20c: after site data is cleared, an old tab fails only once, and both tabs save', async () => {
+  const old = await edit(await chromium.open(), { room: 'cleared' });
+  await save(old, 'before');
+  await old.evaluate(() => provider.disconnect());
+  const session = await old.context().newCDPSession(old);
+  const { origin } = new URL(old.url());
+  await session.send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' });
+  const fresh = await edit(await chromium.open(), { room: 'cleared' });
+  await save(fresh, 'fresh');
+  await old.evaluate(() => provider.connect());
+  await old.waitForFunction(() => faults.includes('join-failed'));
+  await save(old, 'old');
+  await save(fresh, 'again');
+  expect(await old.evaluate(() => faults.filter((code) => code === 'join-failed'))).toHaveLength(1);
+});
+
 it('Y20c, Y21: with storage that stays broken, a tab logs why and connects by itself', async () => {
   const tab = await chromium.open();
   const warnings = warningsOf(tab);
   await tab.evaluate(() => {
     app.breakStorage();
-    // Picks short delays from the backoff's jitter.
-    Math.random = () => 0.01;
     const provider = app.doyenProvider(new app.Y.Doc(), { url: app.url, room: 'broken' });
+    // Skips the ten seconds of retries.
+    const now = performance.now.bind(performance);
+    performance.now = () => now() + 10_000;
     Object.assign(globalThis, { provider });
   });
   await save(tab, 'kept');
