@@ -164,7 +164,7 @@ export class DoyenProvider extends ObservableV2<{
 
   /**
    * Makes the leader retry its server connection now, with fresh credentials. Call it on any member
-   * after the user has logged in. A leader that the server has refused also hands leadership to this
+   * after the user has logged in. A leader that the server may have refused also hands leadership to this
    * member if it can, in case only this member has the new credentials.
    *
    * Does nothing while the connection works, without a server, or after `disconnect()`.

@@ -264,9 +264,15 @@ export class RoomSession implements Session {
 
   /** Tokens never travel between members, so the connection moves to the one that has a new one (Y15). */
   #handleReconnect(memberId: string): void {
-    const isRefused = this.#server.failure?.fault.code === 'refused';
+    const isRefused = this.#mayBeRefused(this.#server);
     this.#upstream?.reconnect();
     if (isRefused) this.#handover?.prefer(memberId);
+  }
+
+  /** Browsers hide a handshake's HTTP status, so an expired token can look like an outage. */
+  #mayBeRefused({ failure }: ServerState): boolean {
+    if (!failure || failure.fault.code === 'upload-failed') return false;
+    return failure.fault.code === 'refused' || this.#context.options.params !== undefined;
   }
 
   #noteLeader(): void {
@@ -279,7 +285,7 @@ export class RoomSession implements Session {
     if (!leader || !this.#upstream) return;
     const { failure } = leader.server;
     // A tab that opens while the leader is refused has often just logged in (Y15a).
-    const mayHaveLogin = this.#isNewcomer && failure?.fault.code === 'refused';
+    const mayHaveLogin = this.#isNewcomer && this.#mayBeRefused(leader.server);
     this.#isNewcomer = false;
     if (this.#isReconnectPending || mayHaveLogin) this.reconnect();
     if (!failure) return;

@@ -124,6 +124,24 @@ test('Y19: connections that drop after the server has confirmed the document are
   expect(cluster.running.flatMap(({ faults }) => faults)).toEqual([]);
 });
 
+test.each(['calls reconnect()', 'opens'])(
+  'Y15, Y15a: a tab with a fresh token takes over from one whose handshake is rejected, when it %s',
+  async (when) => {
+    const { cluster, leader, follower, late, reopen, areSynced } = await start();
+    let token = 'stale';
+    const params = () => ({ token });
+    cluster.wires.isReachable = (id) => id === late && token === 'fresh';
+    for (const id of [late, follower, leader]) reopen(id, { params });
+    await cluster.sim.run(20_000);
+    expect(cluster.leader?.id).not.toBe(late);
+    expect(cluster.tab(late).provider.connectionFault?.code).toBe('connect-failed');
+    token = 'fresh';
+    if (when === 'opens') reopen(late, { params });
+    else cluster.act(late, ({ provider }) => provider.reconnect());
+    await cluster.sim.runUntil(areSynced, { withinMs: 2000 });
+  },
+);
+
 test('Y15: reconnect() leaves a working connection alone', async () => {
   const { cluster, leader } = await start();
   const attempts = cluster.wires.urls.length;
