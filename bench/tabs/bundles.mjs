@@ -1,20 +1,16 @@
 import { gzipBytes, use } from '../sizes.mjs';
 import { table } from '../statistics.mjs';
 import { versionOf } from './contenders.mjs';
+import { PROVIDERS } from './documents.mjs';
 
 const JOIN = use('@doyen/core/tabs', ['join']);
+const MESH = [use('@doyen/core', ['join']), use('@doyen/webrtc', ['webrtc'])];
 const SHARED = ['yjs', 'y-protocols/*', 'lib0/*'];
 
 /** Prints each library's bundle size. */
 export async function printBundles() {
-  const sized = async (label, lines, external) => {
-    const bytes = await gzipBytes(lines, { external });
-    return [label, `${(bytes / 1000).toFixed(2)} kB`];
-  };
-  const doyenProvider = use('@doyen/yjs', ['doyenProvider']);
-  const websocketProvider = use('y-websocket', ['WebsocketProvider']);
+  const sized = async (label, lines) => [label, kilobytes(await gzipBytes(lines))];
   const elector = ['BroadcastChannel', 'createLeaderElection'];
-  const yWebsocket = `y-websocket ${versionOf('y-websocket')}: \`WebsocketProvider\``;
   console.log('\n### Bundle sizes: minified, then gzip at level 9\n');
   table(
     ['', 'gzip'],
@@ -28,17 +24,31 @@ export async function printBundles() {
       await sized(`tab-election ${versionOf('tab-election')}: \`Tab\``, [
         use('tab-election', ['Tab']),
       ]),
-      await sized(`${yWebsocket}, without yjs, y-protocols, lib0`, [websocketProvider], SHARED),
-      await sized(
-        'Doyen: `doyenProvider`, without those, y-websocket and the core',
-        [doyenProvider],
-        [...SHARED, 'y-websocket', '@doyen/core', '@doyen/core/*'],
-      ),
-      await sized(
-        'Doyen: `doyenProvider`, `join`, with y-websocket, without yjs, y-protocols, lib0',
-        [doyenProvider, JOIN],
-        SHARED,
-      ),
     ],
   );
+  await printProviders();
+}
+
+/** Whether an app passes `node` is decided at run time, so the provider always includes `join()` for tabs. */
+async function printProviders() {
+  const size = (lines) => gzipBytes(lines, { external: SHARED });
+  const added = async (label, app, provider = use('@doyen/yjs', ['doyenProvider'])) => {
+    const [without, total] = [app.length > 0 ? await size(app) : 0, await size([...app, provider])];
+    return [label, kilobytes(total - without), kilobytes(total)];
+  };
+  console.log('\n### Yjs providers: the same, without yjs, y-protocols and lib0\n');
+  table(
+    ['', 'the provider adds', 'total'],
+    [
+      await added(PROVIDERS['y-websocket'], [], use('y-websocket', ['WebsocketProvider'])),
+      await added('Doyen, without `node`', []),
+      await added('Doyen, with a `node` of tabs', [JOIN]),
+      await added('Doyen, with a `node` of a WebRTC mesh', MESH),
+      await added('Doyen, beside `joinRoom()`', [use('@doyen/webrtc/room', ['joinRoom'])]),
+    ],
+  );
+}
+
+function kilobytes(bytes) {
+  return `${(bytes / 1000).toFixed(2)} kB`;
 }

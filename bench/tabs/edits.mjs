@@ -37,7 +37,7 @@ async function type({ browsers, site, contender, count, edits }) {
   };
   const sides = [];
   for (const [index, browser] of browsers.entries()) {
-    const url = site.url('document', { contender, room, browser: index });
+    const url = site.url('document', { contender, room });
     const side = [];
     for (let opened = 0; opened < count; opened += 1) {
       side.push(await browser.open(url, index === 1 ? report : () => undefined));

@@ -14,7 +14,7 @@ export async function printSockets({ site, count }) {
   try {
     for (const [contender, label] of Object.entries(PROVIDERS)) {
       site.takeMostOpen();
-      const url = site.url('document', { contender, room: newRoom(), browser: 'one' });
+      const url = site.url('document', { contender, room: newRoom() });
       const tabs = await browser.openAll(url, { count, report: () => undefined });
       await untilSynced(tabs);
       await setTimeout(SETTLED_MS);

@@ -1,4 +1,3 @@
-import { join } from '@doyen/core/tabs';
 import { doyenProvider } from '@doyen/yjs';
 import { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
@@ -8,31 +7,29 @@ const url = location.origin.replace('http', 'ws');
 
 /** Creates each provider as documented, with its defaults. */
 const providers = {
-  async doyen({ doc, room, browser }) {
-    const node = await join({ cluster: `${room} of ${browser}` });
-    return { provider: doyenProvider(doc, { node, room, url }), node };
-  },
-
-  'y-websocket': ({ doc, room }) => ({ provider: new WebsocketProvider(url, room, doc) }),
+  doyen: (doc, room) => doyenProvider(doc, { url, room }),
+  'y-websocket': (doc, room) => new WebsocketProvider(url, room, doc),
 };
 
 /** Opens a document, types on request, and reports its length after every change. */
 async function main() {
-  const clock = wallClock();
-  const { contender, room, browser } = Object.fromEntries(new URLSearchParams(location.search));
+  const { contender, room } = Object.fromEntries(new URLSearchParams(location.search));
   const doc = new Y.Doc();
   const text = doc.getText('text');
-  const opened = await providers[contender]({ doc, room, browser });
+  const createdAt = performance.now();
+  const provider = providers[contender](doc, room);
+  await new Promise((resolve) => provider.once('sync', resolve));
+  const syncedAt = performance.now();
+  // Calibrating blocks the page for several milliseconds, so it must not precede the sync.
+  const clock = wallClock();
   text.observe(() => void globalThis.report(text.length, clock()));
   globalThis.page = {
+    loading: { sinceNavigationMs: syncedAt, sinceCreationMs: syncedAt - createdAt },
     get isSynced() {
-      return opened.provider.synced;
+      return provider.synced;
     },
     get isLeader() {
-      return opened.node?.leadership.isSelf ?? false;
-    },
-    get hasLeader() {
-      return !opened.node || opened.node.leadership.current !== null;
+      return provider.node?.leadership.isSelf ?? false;
     },
     /** Inserts a character and returns the timestamp. */
     type() {
