@@ -12,17 +12,19 @@ const SLACK_S = 60;
  * Runs the CPU-bound suites, and only then those with real deadlines, which would otherwise miss
  * them whenever a simulation took the processor.
  *
- * In each phase the longest suites start first, and their `workers` add up to at most `capacity`.
- * A suite with more workers than that runs alone.
+ * In each phase the longest suites start first. Their `workers` add up to at most `cores`, or one more for
+ * real-time suites, which also wait. A suite with more workers than that runs alone.
  *
  * @template {Pick<Suite, 'seconds' | 'workers' | 'isRealTime'>} Task
  * @param {Task[]} suites
  * @param {(suite: Task) => Promise<void>} run
- * @param {number} capacity Exceeds the cores by one, because suites also wait.
+ * @param {number} cores
  */
-export async function schedule(suites, run, capacity = CORES + 1) {
-  const costOf = ({ workers = 1 }) => Math.min(workers, capacity);
+export async function schedule(suites, run, cores = CORES) {
   for (const phase of [false, true]) {
+    // A third busy process on two cores gains nothing, and brings every test 50% closer to its timeout.
+    const capacity = phase ? cores + 1 : cores;
+    const costOf = ({ workers = 1 }) => Math.min(workers, capacity);
     const waiting = suites.filter(({ isRealTime = false }) => isRealTime === phase);
     waiting.sort((a, b) => b.seconds - a.seconds);
     const running = new Set();

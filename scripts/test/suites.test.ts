@@ -63,7 +63,7 @@ describe('suite selection', () => {
 });
 
 describe('scheduling', () => {
-  /** Returns when each suite starts, in virtual seconds, with room for three workers. */
+  /** Returns when each suite starts, in virtual seconds, on three cores. */
   async function startTimes(suites: Record<string, Parameters<typeof schedule>[0][number]>) {
     vi.useFakeTimers({ now: 0 });
     onTestFinished(() => void vi.useRealTimers());
@@ -96,6 +96,17 @@ describe('scheduling', () => {
         first: { seconds: 20, workers: 2 },
       }),
     ).toEqual({ first: 0, short: 0, second: 20, alone: 30 });
+  });
+
+  test('only real-time suites get more workers than there are cores', async () => {
+    const pair = { seconds: 10, workers: 2 };
+    const waiting = { ...pair, isRealTime: true };
+    expect(await startTimes({ a: pair, b: pair, c: waiting, d: waiting })).toEqual({
+      a: 0,
+      b: 10,
+      c: 20,
+      d: 20,
+    });
   });
 
   test('extra schedules extend only the limits of randomized suites', () => {
