@@ -79,7 +79,8 @@ async function sampleIdle(edge, visitors, { samples, restMs, idleMs }) {
 }
 
 async function measureCrowd(edge, { samples, crowd }) {
-  const columns = ['ms until the last action', 'ms until settled', 'messages', 'suspicions'];
+  const times = ['ms until the last action', 'ms until settled', 'ms of client work'];
+  const columns = [...times, 'messages', 'suspicions'];
   table([`${crowd} visitors at once`, ...columns], []);
   const results = Object.entries(CONTENDERS).map(([name, visit]) => ({ name, visit, runs: [] }));
   for (let round = 0; round < samples; round += 1)
@@ -91,14 +92,17 @@ async function measureCrowd(edge, { samples, crowd }) {
 async function arrive(edge, visit, size) {
   const before = await edge.received();
   const startedAt = performance.now();
+  const loop = performance.eventLoopUtilization();
   const visitors = await fill(edge, visit, size);
   const servedMs = performance.now() - startedAt;
+  // Real visitors have a processor each. Here they take turns, which the other times include.
+  const busyMs = performance.eventLoopUtilization(loop).active;
   await rest([visitors], 0);
   const settledMs = performance.now() - startedAt;
   const messages = (await edge.received()) - before;
   const suspicions = visitors.reduce((sum, visitor) => sum + visitor.suspicions, 0);
   await leave(edge, visitors);
-  return [servedMs, settledMs, messages, suspicions];
+  return [servedMs, settledMs, busyMs, messages, suspicions];
 }
 
 /** Opens a new room, in which every visitor buys a seat on arrival. */
