@@ -26,7 +26,15 @@ export type ClusterEvent = Readonly<
   /** The unreachable peers changed, or discovery completed for the first time. */
   | { type: 'reachchange' }
   /** `epoch` is the sender's term, or 0 for an unstamped message. */
-  | { type: 'message'; channel: string; from: Member; data: Uint8Array; epoch: number }
+  | {
+      type: 'message';
+      channel: string;
+      from: Member;
+      data: Uint8Array;
+      epoch: number;
+      /** If set, `from` is only what a relay's envelope says, and not the other end of a link. */
+      isRelayed?: boolean;
+    }
   /** `missed` messages from a member were lost. */
   | { type: 'gap'; channel: string; from: Member; missed: number }
   /** A message from an older term was dropped. */

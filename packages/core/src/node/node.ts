@@ -316,7 +316,9 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
     }
   }
 
-  #onMessage(message: EngineEvent & { readonly type: 'message' }): void {
+  #onMessage(event: EngineEvent & { readonly type: 'message' }): void {
+    // A channel's events have only their documented fields.
+    const { isRelayed, ...message } = event;
     const { channel, from, data } = message;
     if (!isReserved(channel)) {
       if (!this.#channels.deliver(message)) this.#dropped(message);

@@ -1,7 +1,7 @@
 // Delivers application messages in order and at most once per sender, receiver and channel. Loss
 // appears as a gap in sequence numbers. Messages stamped with an outdated epoch are dropped.
 import { emit, violation } from '../context.ts';
-import type { Link } from '../links/links.ts';
+import { isIndirect, type Link } from '../links/links.ts';
 import { asMessage, encode, type Message } from '../wire/message.ts';
 import type { Entry } from './entry.ts';
 import type { Redelivery } from './redelivery.ts';
@@ -51,7 +51,8 @@ export function handleData(
   const missed = sequence - last - 1;
   if (missed > 0) emit(view, { type: 'gap', channel, from, missed });
   const newerLeader = epoch > 0 && epoch < epochOf(view) && leaderRecord(view);
-  if (!newerLeader) return emit(view, { type: 'message', channel, from, data, epoch });
+  const isRelayed = isIndirect(link);
+  if (!newerLeader) return emit(view, { type: 'message', channel, from, data, epoch, isRelayed });
   // Inform the stale sender of the current leader (X1).
   post(view, sender.instance, asMessage(newerLeader));
   emit(view, { type: 'stale', channel, from, epoch });
