@@ -66,6 +66,7 @@ const rules = [
     cloudflare: [
       'access/',
       'engines/mesh/',
+      'features/presence/',
       'features/replicated/',
       'node/',
       'store/',

@@ -210,7 +210,7 @@ export const PROJECTS = [
     isRandomized: true,
     include: [
       'packages/core/test/replicated/{crowds,schedules,mutants,slow-links,stalls,weeks}.test.ts',
-      'packages/core/test/presence/crowds.test.ts',
+      'packages/core/test/presence/{crowds,server-crowds}.test.ts',
     ],
   },
   {

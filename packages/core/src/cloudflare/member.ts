@@ -4,6 +4,7 @@ import { SERVER_ID } from '../base/member.ts';
 import { withResolvers } from '../base/promise.ts';
 import { formatDuration } from '../base/validation.ts';
 import { join } from '../engines/mesh/join.ts';
+import { openPresence } from '../features/presence/presence.ts';
 import { replicated } from '../features/replicated/replicated.ts';
 import type { DurableObjectStorage } from '../store/durable-object-storage.ts';
 import { durableObjectStore } from '../store/durable-object-store.ts';
@@ -44,6 +45,8 @@ export async function joinAsMember(
   const node = await join({ cluster, id: SERVER_ID, startedAt: 1, transport, store });
   try {
     const state = replicated(node, 'room', initial, definition);
+    // The object has no value of its own, but passes on its visitors' (P5).
+    openPresence(node, undefined, Promise.resolve(SERVER_ID));
     const failure = withResolvers<never>();
     node.addEventListener('memberjoin', listener.onMembersChange);
     node.addEventListener('memberleave', listener.onMembersChange);

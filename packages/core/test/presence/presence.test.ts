@@ -1,46 +1,9 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { SERVER_ID } from '../../src/base/member.ts';
 import { openPresence } from '../../src/features/presence/presence.ts';
 import { join } from '../../src/index.ts';
-import { PRESENCE_CHANNEL } from '../../src/node/channel.ts';
-import { simulate } from '../../src/testing/index.ts';
 import { memory } from '../../src/transport/memory.ts';
 import { codesOf, leaderOf, range } from '../replicated/story.ts';
-
-type Value = { x: number; note?: unknown };
-
-/** Pages `n1`, `n2` and so on, 20 ms apart. With a server, they have no links to each other. */
-async function room(nodes: number, { hasServer = false, isUsed = true } = {}) {
-  const sim = simulate({ seed: 1, nodes });
-  const { ids } = sim;
-  sim.net.latency([20, 20]);
-  if (hasServer) {
-    for (const a of ids) for (const b of ids) if (a < b) sim.net.cut(a, b);
-    sim.add(SERVER_ID);
-  }
-  const wire = { sent: [] as string[], isLost: false };
-  const on = (id: string) =>
-    openPresence<Value>(sim.node(id), isUsed ? { x: 0 } : undefined, Promise.resolve(`user ${id}`));
-  for (const id of ids) {
-    const { engine } = sim.node(id);
-    const send = engine.send.bind(engine);
-    engine.send = (message) => {
-      wire.sent.push(`${id}>${message.to}`);
-      return wire.isLost ? 'sent' : send(message);
-    };
-    on(id);
-  }
-  await sim.run(8000);
-  const seenBy = (id: string) => on(id).others.map((other) => `${other.id}:${other.value.x}`);
-  const move = async (movers: readonly string[], ms: number) => {
-    wire.sent = [];
-    for (const _ of range(ms / 10)) {
-      for (const id of movers) on(id).update({ x: sim.now });
-      await sim.run(10);
-    }
-  };
-  return { sim, ids, on, wire, seenBy, move };
-}
+import { room, type Value } from './room.ts';
 
 it('P1: merges fields, and keeps the identity of what has not changed', async () => {
   const { sim, on } = await room(3);
@@ -127,20 +90,20 @@ it('P3: eight pages get 20 updates a second, and one acknowledgment', async () =
   expect(Math.round(wire.sent.filter((route) => route === 'n1>n8').length / 3)).toBe(21);
 });
 
-it('P3: a server relays at most 500 messages a second', async () => {
-  const { sim, ids, on, wire, move } = await room(12, { hasServer: true });
-  await move(ids, 5000);
-  expect(wire.sent.length / 5).toBeLessThanOrEqual(500);
-  await sim.run(1000);
-  expect(on('n1').others.map(({ value }) => value)).toEqual(range(11).map(() => on('n1').value));
-});
-
 it('P3a: a page that does not acknowledge is sent less and less', async () => {
   const { wire, move } = await room(2);
   wire.isLost = true;
   await move(['n1'], 2000);
   await move(['n1'], 10_000);
   expect(wire.sent).toHaveLength(2);
+});
+
+it('P3b: a page slows down when replies are late', async () => {
+  const { sim, ids, count, move } = await room(3);
+  sim.net.latency([450, 450]);
+  await move(ids, 3000, 25);
+  await move(ids, 3000, 25);
+  expect(Math.round(count('n1>n2') / 3)).toBeLessThan(12);
 });
 
 it.each([
@@ -193,20 +156,14 @@ it('P4a: an oversized initial value throws', async () => {
 });
 
 it('P4: malformed and flooding messages are dropped', async () => {
-  const { sim, on, seenBy } = await room(3);
-  const inject = (text: string) => {
-    const data = new TextEncoder().encode(text);
-    sim.node('n2').engine.send({ channel: PRESENCE_CHANNEL, to: 'n1', data, epoch: 0 });
-  };
-  const message = (value: string, version = 9) =>
-    `{"type":"value","version":${version},"user":"","wantsAck":true,"value":${value}}`;
+  const { sim, on, seenBy, inject, frame } = await room(3);
   const deep = `{"x":${'['.repeat(3000)}${']'.repeat(3000)}}`;
   const values = ['{', 'null', '[]', '{"__proto__":{}}', `{"x":"${'x'.repeat(9000)}"}`, deep];
-  for (const value of values) inject(message(value));
+  for (const value of values) inject('n2', 'n1', frame('n2', value));
   await sim.run(2000);
   expect(new Set(codesOf(sim, 'n1', 'violation'))).toEqual(new Set(['P4']));
   expect(seenBy('n1')).toEqual(['n2:0', 'n3:0']);
-  for (const at of range(1000)) inject(message(`{"x":${at + 1}}`, at + 10));
+  for (const at of range(1000)) inject('n2', 'n1', frame('n2', `{"x":${at + 1}}`, at + 10));
   on('n3').update({ x: 3 });
   await sim.run(100);
   expect(seenBy('n1')).toEqual(['n2:60', 'n3:3']);

@@ -9,8 +9,8 @@ import { type Feature, type FeatureHost, isBounce } from '../../node/feature.ts'
 import type { DoyenNode } from '../../node/node.ts';
 import type { Immutable } from '../replicated/types.ts';
 import type { JsonObject } from '../replicated/value/json.ts';
-import { decode, toValue } from './protocol.ts';
-import { isOtherPage, Publisher, send } from './publisher.ts';
+import { decode, type Frame, toValue, type Update } from './protocol.ts';
+import { isLinked, isOtherPage, isServer, Publisher, send } from './publisher.ts';
 
 /**
  * What each page of a room is doing now, such as its name, cursor or selection. It needs no host, and is
@@ -27,7 +27,7 @@ export interface Presence<Value> {
   readonly others: readonly PresenceEntry<Value>[];
   /**
    * Merges top-level fields into this page's value. Call it at any rate: it is sent up to 20 times a second,
-   * and less often to more than seven others, through a relay, or above 1 KiB. Needs no `this`.
+   * and less often to more than seven others (about thirty through a server), or above 1 KiB. Needs no `this`.
    *
    * An update that would make the value larger than 8 KiB of JSON is skipped. The node then emits one
    * `invalid-value` fault, and no other until an update has fit.
@@ -72,8 +72,8 @@ export function openPresence<Value>(
 
 interface Sender {
   readonly rate: RateLimiter;
-  version: number;
-  entry?: PresenceEntry<unknown>;
+  update?: Update;
+  entry?: PresenceEntry<unknown> | undefined;
 }
 
 class NodePresence extends EventTarget implements Feature {
@@ -82,9 +82,13 @@ class NodePresence extends EventTarget implements Feature {
   others: readonly PresenceEntry<unknown>[] = Object.freeze([]);
   readonly #node: FeatureHost;
   readonly #publisher: Publisher;
-  /** By instance. An evicted page stays, because it may return without knowing that it has to send again. */
+  /**
+   * By instance, whether or not it is a member. A hub's frame can overtake a page's record, and an evicted page
+   * may return without knowing that it has to send again.
+   */
   readonly #senders = new Map<string, Sender>();
   #user: string | undefined;
+  #version = 0;
   #members: readonly Member[] = [];
   #refreshedAt = -Infinity;
   #isRefreshScheduled = false;
@@ -97,7 +101,7 @@ class NodePresence extends EventTarget implements Feature {
     this.#publisher = new Publisher(node.engine);
     void user.then((known) => {
       this.#user = known;
-      if (this.value !== NO_VALUE) this.#publisher.publish(known, this.value);
+      this.#publish();
     });
   }
 
@@ -105,7 +109,7 @@ class NodePresence extends EventTarget implements Feature {
     const value = this.#merge(changes);
     if (!value || (this.value !== NO_VALUE && equalityDeep(value, this.value))) return;
     this.value = value;
-    if (this.#user !== undefined) this.#publisher.publish(this.#user, value);
+    this.#publish();
   };
 
   readonly subscribe = (listener: (others: readonly PresenceEntry<unknown>[]) => void) => {
@@ -118,13 +122,15 @@ class NodePresence extends EventTarget implements Feature {
 
   onEvent(event: EngineEvent): void {
     const { members, state } = this.#node.engine;
-    if (event.type === 'message') this.#onMessage(event.from, event.data);
+    if (event.type === 'message') this.#onMessage(event);
+    if (event.type === 'change') this.#publisher.schedule();
     if (event.type === 'membersuspect' || event.type === 'memberleave')
       this.#publisher.forget(event.member);
     if (event.type === 'memberleave' && event.reason !== 'evicted')
-      this.#senders.delete(event.member.instance);
+      this.#dropSender(event.member.instance);
     if (members === this.#members && !hasEnded(state)) return;
     this.#members = members;
+    this.#trimSenders();
     this.#publisher.schedule();
     this.#refresh();
   }
@@ -148,19 +154,41 @@ class NodePresence extends EventTarget implements Feature {
     }
   }
 
-  #onMessage(from: Member, data: Uint8Array): void {
-    const { engine } = this.#node;
-    const sender = this.#senderOf(from);
+  #publish(): void {
+    if (this.#user === undefined || this.value === NO_VALUE) return;
+    this.#publisher.publish([this.#node.instance, ++this.#version, this.#user, this.value]);
+  }
+
+  #onMessage({ from, data, isRelayed }: EngineEvent & { readonly type: 'message' }): void {
+    const publisher = this.#publisher;
+    const { hub } = publisher;
+    // Anyone can name any sender in a relay's envelope. With a server, only a page without a link to it needs one (P6).
+    const needsRelay = !isLinked(from) && (isServer(from) || hub?.link === 'self');
+    if (isServer(hub) && isRelayed && !needsRelay) return;
+    publisher.setAbsent(from, isBounce(data));
+    const { rate } = this.#senderOf(from.instance);
     // An honest burst, as after a pause of this page, loses nothing: what is not acknowledged is sent again.
-    if (isBounce(data) || !sender.rate.take(engine.host.now(), 1000)) return;
+    if (isBounce(data) || !rate.take(this.#node.engine.host.now(), 1000)) return;
     const message = this.#decode(from, data);
-    if (!message) return;
-    if (message.type === 'ack') return this.#publisher.onAcknowledged(from, message.version);
-    const { version, user, value, wantsAck } = message;
-    if (wantsAck) send(engine, from, { type: 'ack', version });
-    if (version <= sender.version) return;
-    sender.version = version;
-    sender.entry = Object.freeze({ id: from.id, user, value });
+    if (message?.type === 'ack') publisher.onAcknowledged(from, message.request);
+    if (message?.type === 'withdraw') publisher.withdraw(from.instance);
+    if (message?.type !== 'frame') return;
+    const isOwn = message.updates.every(([instance]) => instance === from.instance);
+    // This is not a violation, because a host that has lost the server honestly takes its place.
+    if (isOwn || isServer(from) || !isServer(hub)) this.#onFrame(from, message);
+  }
+
+  #onFrame(from: Member, { updates, request, except }: Frame): void {
+    if (request) send(this.#node.engine, from, { type: 'ack', request });
+    for (const update of updates) {
+      const [instance, version] = update;
+      const sender = this.#senderOf(instance);
+      if (except && instance === from.instance) this.#publisher.passOn(update, except);
+      if (version <= (sender.update?.[1] ?? 0)) continue;
+      sender.update = update;
+      sender.entry = undefined;
+    }
+    this.#trimSenders();
     this.#refreshSoon();
   }
 
@@ -173,18 +201,32 @@ class NodePresence extends EventTarget implements Feature {
     }
   }
 
-  #senderOf({ instance }: Member): Sender {
-    const senders = this.#senders;
-    const sender = senders.get(instance) ?? {
-      rate: new RateLimiter(MAX_PRESENCE_RATE),
-      version: 0,
-    };
-    senders.set(instance, sender);
-    for (const known of senders.keys()) {
-      if (senders.size <= this.#members.length + MAX_EVICTED_PRESENCES) break;
-      if (!this.#members.some((member) => member.instance === known)) senders.delete(known);
-    }
+  #senderOf(instance: string): Sender {
+    const sender = this.#senders.get(instance) ?? { rate: new RateLimiter(MAX_PRESENCE_RATE) };
+    this.#senders.set(instance, sender);
     return sender;
+  }
+
+  #trimSenders(): void {
+    const { members } = this.#node.engine;
+    const limit = members.length + MAX_EVICTED_PRESENCES;
+    if (this.#senders.size <= limit) return;
+    const instances = new Set(members.map(({ instance }) => instance));
+    for (const instance of this.#senders.keys())
+      if (this.#senders.size > limit && !instances.has(instance)) this.#dropSender(instance);
+  }
+
+  #dropSender(instance: string): void {
+    this.#senders.delete(instance);
+    this.#publisher.withdraw(instance);
+  }
+
+  #entryOf({ id, instance }: Member): PresenceEntry<unknown> | undefined {
+    const sender = this.#senders.get(instance);
+    if (!sender?.update) return undefined;
+    const [, , user, value] = sender.update;
+    sender.entry ??= Object.freeze({ id, user, value });
+    return sender.entry;
   }
 
   /** Subscribers usually render, and a busy room delivers several messages per frame. */
@@ -203,7 +245,7 @@ class NodePresence extends EventTarget implements Feature {
   #refresh(): void {
     const { host, members, state } = this.#node.engine;
     const pages = hasEnded(state) ? [] : members.filter(isOtherPage);
-    const others = pages.flatMap(({ instance }) => this.#senders.get(instance)?.entry ?? []);
+    const others = pages.flatMap((page) => this.#entryOf(page) ?? []);
     if (equalFlat(others, this.others)) return;
     this.others = Object.freeze(others);
     this.#refreshedAt = host.now();
@@ -213,6 +255,6 @@ class NodePresence extends EventTarget implements Feature {
 
 const NO_VALUE: JsonObject = /* @__PURE__ */ Object.freeze({});
 const FRAME_MS = 16;
-/** Messages a second from one page: three times what an honest one sends. */
+/** Messages a second from one page: an honest one sends up to 20 frames, and as many acknowledgments. */
 const MAX_PRESENCE_RATE = 60;
 const MAX_EVICTED_PRESENCES = 256;
