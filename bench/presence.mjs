@@ -22,7 +22,7 @@ const SMOKE = { sizes: [2], restMs: 500, moveMs: 1500 };
 export async function run({ isSmoke }) {
   const plan = isSmoke ? SMOKE : FULL;
   await provide(chromium);
-  table(['moving', 'route', 'delay: p50, ms', 'p95', 'messages a second'], []);
+  table(['moving', 'route', 'delay: p50, ms', 'p95', 'updates a second', 'messages a second'], []);
   await measureDirect(plan.sizes[0], plan);
   for (const size of plan.sizes) await measureServer(size, plan);
   const state = [use('@doyen/core', ['join']), use('@doyen/core/replicated', ['replicated'])];
@@ -48,8 +48,7 @@ async function measureDirect(size, { restMs, moveMs }) {
         pages.map((page) => page.evaluate((ms) => globalThis.bench.move(ms), moveMs)),
       );
       const messages = results.reduce((sum, { sent }) => sum + sent, 0);
-      const delays = results.flatMap((result) => result.delays);
-      report([size, `${name}, direct`], delays, messages / moveMs);
+      report(`${name}, direct`, results, { messages, moveMs });
     }
   } finally {
     await browser.close();
@@ -66,18 +65,22 @@ async function measureServer(size, { restMs, moveMs }) {
     await until(() => visitors.every((visitor) => visitor.isSettled(size)));
     await sleep(restMs);
     const before = await edge.received();
-    const delays = await Promise.all(visitors.map(({ presence }) => moveCursor(presence, moveMs)));
+    const results = await Promise.all(visitors.map(({ presence }) => moveCursor(presence, moveMs)));
     const messages = (await edge.received()) - before;
     if (visitors.some(({ suspicions }) => suspicions > 0)) console.error('A member was suspected.');
-    report([size, 'joinRoom(), through a server'], delays.flat(), messages / moveMs);
+    report('joinRoom(), through a server', results, { messages, moveMs });
     await Promise.all(visitors.map((visitor) => visitor.leave()));
   } finally {
     await edge.close();
   }
 }
 
-function report(labels, delays, messagesPerMs) {
-  if (delays.length === 0) throw new Error(`No cursor moved with ${labels[1]}.`);
-  const figures = [quantile(delays, 0.5), quantile(delays, 0.95), 1000 * messagesPerMs];
-  row([...labels, ...figures.map((figure) => spread([figure]))]);
+function report(route, results, { messages, moveMs }) {
+  const size = results.length;
+  const delays = results.flatMap((result) => result.delays);
+  if (delays.length === 0) throw new Error(`No cursor moved with ${route}.`);
+  const updates = results.reduce((sum, result) => sum + result.updates, 0) / (size * (size - 1));
+  const rates = [updates, messages].map((count) => (1000 * count) / moveMs);
+  const figures = [quantile(delays, 0.5), quantile(delays, 0.95), ...rates];
+  row([size, route, ...figures.map((figure) => spread([figure]))]);
 }

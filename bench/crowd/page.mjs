@@ -24,7 +24,7 @@ globalThis.bench = {
     }),
   async move(ms) {
     const before = sentAt.length;
-    return { delays: await moveCursor(openPresence(), ms), sent: sentAt.length - before };
+    return { ...(await moveCursor(openPresence(), ms)), sent: sentAt.length - before };
   },
   countSentBy: (time) => sentAt.filter((at) => at <= time).length,
 };
