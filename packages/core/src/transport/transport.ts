@@ -67,7 +67,8 @@ export interface LinkInfo {
   readonly id?: string;
   /**
    * The cost relative to other links to the same node. The core uses the cheapest responsive link,
-   * with latency as the tiebreaker. @defaultValue 1
+   * with latency as the tiebreaker. Use 0 only for a link that never leaves the device, because
+   * followers rarely ping over it. @defaultValue 1
    */
   readonly cost?: number;
   /** A label for `inspect()`, such as `TURN`. It is read each time, so it can be a getter. */

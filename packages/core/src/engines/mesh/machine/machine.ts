@@ -11,6 +11,7 @@ import {
   handleHint,
   handleLinkDown,
   handleLost,
+  hintSiblings,
   isInGracePeriod,
   isUnanswered,
   pollDetector,
@@ -233,6 +234,7 @@ export class Machine {
   discovery(pending: number, listed: readonly ListedPeer[] = []): void {
     this.#turnedAway = null;
     this.election.setIneligible('unadmitted', false);
+    hintSiblings(this.#view, listed);
     setListing(this.#view, listed);
     this.#view.isDiscovered = pending === 0;
     wake(this.#view);

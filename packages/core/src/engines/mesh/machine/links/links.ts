@@ -98,6 +98,9 @@ export function bestLink(all: Links, instance: string): Link | undefined {
 
 export const isIndirect = (link: Link): boolean => link.cost === Infinity;
 
+/** Whether a link stays within this device, like the BroadcastChannel between sibling tabs. */
+export const isLocal = (link: Link): boolean => link.cost === 0;
+
 /** Whether the peer has sent a hello and was not refused. */
 export const isAccepted = (link: Link): boolean => link.instance !== '' && !link.refused;
 

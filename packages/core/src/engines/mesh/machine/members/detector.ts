@@ -3,13 +3,13 @@
 // that it is gone. Unlike in SWIM, each node reaches its own verdict: an accusation never evicts a
 // member.
 
-import type { Hint } from '../../../../base/link.ts';
+import type { Hint, ListedPeer } from '../../../../base/link.ts';
 import { isDue, wake } from '../context.ts';
-import { closeLink, linksOf } from '../links/links.ts';
+import { closeLink, isLocal, linksOf } from '../links/links.ts';
 import { MAX_MISSES, MAX_TIMEOUT_MS, restartPings } from '../links/pings.ts';
 import { asMessage } from '../wire/message.ts';
 import type { MemberRecord } from '../wire/record.ts';
-import { type Entry, isAlly, isAway, isSuspect } from './entry.ts';
+import { type Entry, isAlly, isAway, isSibling, isSuspect } from './entry.ts';
 import { answeredAt, pingNow, pollIndirectProbe, routesTo, watches } from './pinger.ts';
 import { isAccusedByServer, isLeftToServer, isServer } from './room-server.ts';
 import { announce, entryOf, others, removeMember, unsuspected } from './roster.ts';
@@ -39,9 +39,11 @@ function isIsolated(view: View, entries: readonly Entry[]): boolean {
 }
 
 export function handleLinkDown(view: View, peer: string, isClean: boolean): void {
-  const { misses, rttMs = 0 } = view.links.get(peer) ?? {};
+  const link = view.links.get(peer);
+  const { misses, rttMs = 0 } = link ?? {};
   const instance = closeLink(view, peer);
   const entry = entryOf(view, instance);
+  if (entry && link && isLocal(link)) entry.hadLocalLink = true;
   if (!entry || linksOf(view, instance).length > 0) return;
   // A deploy closes a server's sockets up to a heartbeat after its last message. Counting that second as
   // silence would leave its visitors too little time to reconnect, and a slow link needs more still (D22).
@@ -59,7 +61,27 @@ export function handleHint(view: View, peer: string, hint: Hint): void {
   const isLate = ({ lastPeer, instance }: Entry) =>
     hint === 'away' && lastPeer === peer && linksOf(view, instance).length === 0;
   const entry = entryOf(view, view.links.get(peer)?.instance) ?? others(view).find(isLate);
-  if (!entry) return;
+  if (entry) noteHint(view, entry, hint);
+}
+
+/**
+ * Compares a new list of peers with the current one. Hints follow WebRTC links, which siblings lack, so
+ * a tab that crashes without a Web Lock would otherwise be waited for as if it were only busy (M25b).
+ */
+export function hintSiblings(view: View, peers: readonly ListedPeer[]): void {
+  const before = [...(view.listing?.values() ?? [])];
+  for (const entry of others(view).filter((each) => isSibling(view, each))) {
+    const isPresent = isPresentIn(peers, entry);
+    if (isPresent !== isPresentIn(before, entry))
+      noteHint(view, entry, isPresent ? 'present' : 'away');
+  }
+}
+
+function isPresentIn(peers: Iterable<ListedPeer>, { instance }: Entry): boolean {
+  return [...peers].some((peer) => peer.instance === instance && !peer.isAway);
+}
+
+function noteHint(view: View, entry: Entry, hint: Hint): void {
   if (hint === 'silent') return noteSilence(entry);
   if (hint !== 'unreachable') entry.awayAt = hint === 'present' ? -Infinity : view.now;
   applyHint(view, entry, hint);
@@ -203,6 +225,11 @@ function maxIndirectMisses(view: View, entry: Entry): number {
 
 function suspect(view: View, entry: Entry): void {
   entry.suspectedAt = view.now;
+  // A stalled WebRTC link would have brought both hints by now (M25b).
+  if (isSibling(view, entry) && isPresentIn(view.listing?.values() ?? [], entry)) {
+    entry.hint ??= 'present';
+    noteSilence(entry);
+  }
   announce(view, entry.instance, 'membersuspect');
   const accusation = accusationOf(entry.record);
   // Notify the suspect first, so that it can refute the suspicion before others act (M6).

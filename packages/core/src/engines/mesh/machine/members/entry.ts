@@ -1,5 +1,5 @@
 import type { Member } from '../../../../base/member.ts';
-import { createLink, type Link, type Links, linksOf } from '../links/links.ts';
+import { createLink, isLocal, type Link, type Links, linksOf } from '../links/links.ts';
 import type { MemberRecord } from '../wire/record.ts';
 
 /** The record and local failure detector state of a current or former member instance. */
@@ -43,6 +43,8 @@ export interface Entry {
   isSuspended: boolean;
   /** The key of the member's last link once that has ended, so that a late hint still applies. */
   lastPeer: string | null;
+  /** Whether a local link to the member has closed. */
+  hadLocalLink: boolean;
   /** When the member first and last reported that it does not hear this node. A reply clears it (M20). */
   unheard: { since: number; readonly at: number } | null;
   /**
@@ -88,6 +90,7 @@ export function createEntry(
     hiddenAt: -Infinity,
     isSuspended: false,
     lastPeer: null,
+    hadLocalLink: false,
     unheard: before?.unheard ?? null,
     rival: null,
     baseSequence: before?.baseSequence ?? baseSequence,
@@ -107,6 +110,10 @@ export const isAway = ({ heardAt, awayAt }: Entry): boolean => heardAt < awayAt 
 /** Whether this node has or has had a direct link to a member. */
 export const hasBeenLinked = (links: Links, { instance, lastPeer }: Entry): boolean =>
   lastPeer !== null || linksOf(links, instance).length > 0;
+
+/** Whether this node has or has had a local link to a member, which is then a tab of the same browser. */
+export const isSibling = (links: Links, { instance, hadLocalLink }: Entry): boolean =>
+  hadLocalLink || linksOf(links, instance).some(isLocal);
 
 /** Whether a member is on this node's side of any partition. */
 export const isAlly = (entry: Entry): boolean => entry.alliedUntil === Infinity;

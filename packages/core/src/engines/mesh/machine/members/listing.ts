@@ -2,7 +2,7 @@
 // behind a firewall could not tell itself from the first to arrive (R24a).
 import type { ListedPeer } from '../../../../base/link.ts';
 import { emit, isDue } from '../context.ts';
-import { linksOf } from '../links/links.ts';
+import { isLocal, linksOf } from '../links/links.ts';
 import { isAway, isSuspect } from './entry.ts';
 import { unsuspected } from './roster.ts';
 import { countDevices, type Listed, type View } from './view.ts';
@@ -68,6 +68,8 @@ function isUnreachable(view: View, peer: Listed): boolean {
   // By id, because a node that has restarted may still be listed as its previous instance.
   const member = view.alive.get(peer.id);
   if (member && !isSuspect(member)) return false;
+  // A sibling that hangs or is frozen is silent, but no network is in the way.
+  if (linksOf(view, peer.instance).some(isLocal)) return false;
   const entry = view.known.get(peer.instance);
   // A peer without a connection has usually crashed. But phones also close the sockets of a page in
   // the background, so to a lone newcomer, it may be the host that sent the invitation.
