@@ -33,5 +33,7 @@ export { isBrowser } from './platform/runtime.ts';
 export { Alarm } from './platform/worker-timer.ts';
 export { declareSecret } from './transport/declare-secret.ts';
 export type { SharedSecret } from './transport/proof.ts';
+export { siblingsOf } from './transport/room-scope.ts';
 export { checkSecret, createSecret } from './transport/secret.ts';
+export type { SiblingState, Siblings } from './transport/siblings.ts';
 export { type RoomServerOptions, roomServer } from './transport/websocket/room-server.ts';

@@ -1,5 +1,5 @@
 import type { Lane, LinkDownReason, SendResult, TransportHandler } from '@doyen/core';
-import { Alarm, Backoff, RateLimiter } from '@doyen/core/internal';
+import { Alarm, Backoff, RateLimiter, type SiblingState } from '@doyen/core/internal';
 import { Attempt, nextNumber } from './attempt.ts';
 import type { Introduction } from './introduction.ts';
 import type { Link, LinkEvents } from './link.ts';
@@ -14,7 +14,8 @@ export interface ContactHost {
   readonly handler: TransportHandler;
   /** Whether this node is connected to the signaling server. Otherwise its routes may be out of date. */
   readonly isInRoom: boolean;
-  readonly hasHealthyLink: boolean;
+  /** Whether this node has a healthy link or a sibling. */
+  readonly hasRelay: boolean;
   /** When the newest of this node's links opened. */
   readonly linkedAtMs: number;
   /** Reserves capacity for a new connection, or returns false if there is none. */
@@ -69,6 +70,9 @@ export class Contact {
   /** The attempt in progress. */
   #attempt: Attempt | null = null;
   #retry: Alarm | undefined;
+  /** Set while `broadcastChannel()` reaches the instance or is about to, which stops all dialing (W21). */
+  #siblingState: SiblingState | undefined;
+  #wasSibling = false;
   /** Runs from when the instance is found to have no link, until one opens. */
   #deadline: Alarm | undefined;
   #isOverdue = false;
@@ -100,9 +104,13 @@ export class Contact {
     return this.#open?.endedAtMs ?? -Infinity;
   }
 
+  get isSibling(): boolean {
+    return this.#siblingState === 'linked';
+  }
+
   /** The instance is in the room, and there is no link to it. */
   get isPending(): boolean {
-    return !this.#open && this.#route !== undefined;
+    return !this.#open && !this.isSibling && this.#route !== undefined;
   }
 
   /** Why there is still no link to an instance in the room, once that is worth reporting (W12). */
@@ -113,7 +121,7 @@ export class Contact {
     if (cause !== undefined) return { detail: `${String(cause)}. ${CHECK_OPTIONS}`, cause };
     if (this.#diagnosis) return { detail: this.#diagnosis };
     // A peer that stops answering after it has had a link is usually a locked phone, which is routine.
-    return this.#lastLink ? undefined : { detail: NO_ANSWER };
+    return this.#lastLink || this.#wasSibling ? undefined : { detail: NO_ANSWER };
   }
 
   get isIdle(): boolean {
@@ -125,7 +133,8 @@ export class Contact {
   }
 
   /** Adds a signaling id for the instance and starts connecting. */
-  addRoute(route: string): void {
+  addRoute(route: string, siblingState: SiblingState | undefined): void {
+    this.#siblingState = siblingState;
     this.#routes.add(route);
     if (!this.#open && this.#routes.size === 1) this.#awaitLink();
     this.retryNow();
@@ -141,6 +150,17 @@ export class Contact {
     if (isAway) return this.reportAway(route);
     this.routeFailed(route);
     this.#followNewRoute();
+  }
+
+  /** Hands the instance over to `broadcastChannel()`, or takes it back. */
+  setSiblingState(state: SiblingState | undefined): void {
+    if (state === this.#siblingState) return;
+    const wasLinked = this.isSibling;
+    this.#siblingState = state;
+    if (state === 'linked') this.#release();
+    else if (wasLinked) this.#awaitSibling();
+    else this.retryNow();
+    this.#host.changed();
   }
 
   /** The server reports that the instance has disconnected from `route`. */
@@ -188,7 +208,7 @@ export class Contact {
   }
 
   receive(route: string, signal: Signal): void {
-    if (signal.from !== this.instance || signal.to !== this.#host.self) return;
+    if (this.isSibling || signal.from !== this.instance || signal.to !== this.#host.self) return;
     const { kind, attempt } = signal;
     const isStart = kind === 'call' || (kind === 'offer' && attempt !== this.#attempt?.id);
     if (isStart) this.#handleRequest(route, signal);
@@ -206,6 +226,23 @@ export class Contact {
     this.#deadline?.cancel();
     this.#endAttempt();
     await open?.link.close(lingerMs);
+  }
+
+  /** Signaling can introduce two tabs before their channel does. */
+  #release(): void {
+    const open = this.#open;
+    this.#endAttempt();
+    if (!open) return;
+    void open.link.close(0);
+    this.#down(open, 'replaced');
+  }
+
+  /** A tab that closes leaves the channel just before it leaves the room. Every other tab would dial it in between. */
+  #awaitSibling(): void {
+    this.#wasSibling = true;
+    if (this.isPending) this.#awaitLink();
+    this.#retry?.cancel();
+    this.#retry = new Alarm(() => this.#dial(), SIBLING_GRACE_MS);
   }
 
   /** An attempt takes 10 s to fail, but what it has gathered shows the cause much sooner. */
@@ -251,7 +288,7 @@ export class Contact {
   /** Sends an offer, or requests one from the peer. */
   #dial(): void {
     const route = this.#route;
-    if (this.isHealthy || this.#attempt || route === undefined) return;
+    if (this.isHealthy || this.#siblingState || this.#attempt || route === undefined) return;
     const attempt = nextNumber();
     if (this.#offers) {
       this.#startAttempt(attempt, route);
@@ -405,7 +442,7 @@ export class Contact {
     if (this.#diagnosis) this.#host.pathFailed();
     this.#endAttempt();
     // Without another link to relay over, this node is cut off until the next attempt.
-    const canWait = this.#diagnosis && cause === undefined && this.#host.hasHealthyLink;
+    const canWait = this.#diagnosis && cause === undefined && this.#host.hasRelay;
     this.#dialLater(canWait ? this.#noPathBackoff : this.#backoff);
     this.#host.changed();
   }
@@ -430,6 +467,9 @@ const CHECK_OPTIONS = 'Check that the peer is running, and the webrtc() options 
 
 /** How long to wait for an offer before requesting one. Far longer than a signaling round trip. */
 const OFFER_MS = 2_000;
+
+/** Enough for the server to report a tab that has closed, or for the channel to link it again. */
+const SIBLING_GRACE_MS = 2_000;
 
 /** A link that opens in 0.6 s has outlived its grace period before it can stall. */
 const GRACE_FACTOR = 4;

@@ -1,5 +1,5 @@
 import type { Lane, ListedPeer, SendResult, TransportHandler } from '@doyen/core';
-import { Alarm, RateLimiter } from '@doyen/core/internal';
+import { Alarm, RateLimiter, type Siblings } from '@doyen/core/internal';
 import { type ClientErrorCode, SignalingClient } from '@doyen/signaling/internal';
 import { type AccessListener, watchAccess } from './access.ts';
 import { Contact, type ContactHost } from './contact.ts';
@@ -13,7 +13,7 @@ import type { Room } from './room.ts';
 import { encodeSignal, parseSignal, type Signal } from './signal.ts';
 import { watchSignaling } from './signaling-faults.ts';
 
-/** Maintains a link to every other node in the cluster's signaling room. */
+/** Maintains a link to every other node in the cluster's signaling room, except for siblings (W21). */
 export class Links implements ContactHost, AccessListener {
   readonly self: string;
   readonly handler: TransportHandler;
@@ -23,6 +23,7 @@ export class Links implements ContactHost, AccessListener {
   readonly #options: CheckedOptions;
   readonly #room: Room;
   readonly #node: Introduction;
+  readonly #siblings: Siblings;
   readonly #signaling: SignalingClient;
   readonly #faults: Faults;
   readonly #ice: IceSource;
@@ -40,10 +41,17 @@ export class Links implements ContactHost, AccessListener {
   #warmup: Alarm | undefined;
   #isClosed = false;
 
-  constructor(options: CheckedOptions, room: Room, node: Introduction, handler: TransportHandler) {
+  constructor(
+    options: CheckedOptions,
+    room: Room,
+    node: Introduction,
+    handler: TransportHandler,
+    siblings: Siblings,
+  ) {
     this.#options = options;
     this.#room = room;
     this.#node = node;
+    this.#siblings = siblings;
     this.self = node.instance;
     this.handler = handler;
     this.#connectLimiter = new RateLimiter(2 * options.maxLinks);
@@ -78,8 +86,8 @@ export class Links implements ContactHost, AccessListener {
     return Math.max(...this.#all.map((contact) => contact.linkedAtMs));
   }
 
-  get hasHealthyLink(): boolean {
-    return this.#all.some((contact) => contact.isHealthy);
+  get hasRelay(): boolean {
+    return this.#all.some((contact) => contact.isHealthy || contact.isSibling);
   }
 
   /** Keys of the open links. */
@@ -91,6 +99,11 @@ export class Links implements ContactHost, AccessListener {
     for (const contact of this.#contacts.values())
       if (contact.key === key) return contact.send(bytes, lane);
     return 'dropped';
+  }
+
+  updateSiblings(): void {
+    for (const contact of this.#all)
+      contact.setSiblingState(this.#siblings.stateOf(contact.instance));
   }
 
   /** Retries immediately after the network comes back. */
@@ -143,10 +156,8 @@ export class Links implements ContactHost, AccessListener {
   }
 
   probeSignaling(onAnswer: () => void): void {
-    this.#signaling.probe(
-      this.hasHealthyLink ? PATIENT_PROBE_TIMEOUT_MS : PROBE_TIMEOUT_MS,
-      onAnswer,
-    );
+    const hasHealthyLink = this.#all.some((contact) => contact.isHealthy);
+    this.#signaling.probe(hasHealthyLink ? PATIENT_PROBE_TIMEOUT_MS : PROBE_TIMEOUT_MS, onAnswer);
   }
 
   pathFailed(): void {
@@ -282,7 +293,7 @@ export class Links implements ContactHost, AccessListener {
       new Contact(this, introduction, isOfferer(this.#node, introduction, this.isPrivate));
     this.#contacts.set(key, contact);
     this.#routes.set(route, contact);
-    contact.addRoute(route);
+    contact.addRoute(route, this.#siblings.stateOf(contact.instance));
   }
 }
 

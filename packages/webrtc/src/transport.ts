@@ -6,7 +6,7 @@ import {
   type TransportHandler,
   type TransportStartOptions,
 } from '@doyen/core';
-import { declareSecret, watchPage } from '@doyen/core/internal';
+import { declareSecret, siblingsOf, watchPage } from '@doyen/core/internal';
 import { Links } from './links.ts';
 import { type CheckedOptions, checkOptions, type WebRtcOptions } from './options.ts';
 import { PrivateRoom } from './private-room.ts';
@@ -20,6 +20,8 @@ import { openRoom } from './room.ts';
  *
  * When a network path fails, its link is replaced in about 3 to 5 s, provided that both peers can
  * reach the signaling server. A peer that is only paused keeps its link.
+ *
+ * Tabs that the node also reaches through `broadcastChannel()` get no WebRTC link.
  *
  * Requires a page in Chrome 100, Firefox 104 or Safari 16.4, or the `rtc` option. Plain HTTP works.
  *
@@ -66,7 +68,11 @@ export class WebRtcTransport implements Transport {
       secret === undefined
         ? openRoom(cluster)
         : new PrivateRoom(declareSecret(secret, instance, this.#end.signal), cluster);
-    const open = () => new Links(this.#options, room, introduction, handler);
+    const siblings = siblingsOf(instance, this.#end.signal);
+    siblings.addEventListener('change', () => this.#links?.updateSiblings(), {
+      signal: this.#end.signal,
+    });
+    const open = () => new Links(this.#options, room, introduction, handler, siblings);
     this.#running = { handler, open };
     this.#links = open();
     this.#watchPage(handler);

@@ -107,7 +107,7 @@ test.each([
 ] as const)(
   'W5j: an %s that finds no path backs off to %i s (other links: %s)',
   async (role, seconds, isLinked, kind) => {
-    const spy = vi.spyOn(Links.prototype, 'hasHealthyLink', 'get').mockReturnValue(isLinked);
+    const spy = vi.spyOn(Links.prototype, 'hasRelay', 'get').mockReturnValue(isLinked);
     onTestFinished(() => spy.mockRestore());
     await startAs(role);
     let gapMs = 0;

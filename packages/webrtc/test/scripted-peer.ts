@@ -9,13 +9,16 @@ export async function startAs(role: 'offerer' | 'answerer') {
   const random = vi.spyOn(Math, 'random').mockReturnValue(0.999);
   onTestFinished(() => random.mockRestore());
   Connection.made = [];
-  const { faults, addPeer } = await startScripted({ rtc, WebSocket: AnsweringSocket });
+  const { faults, addPeer, linkCount, pending } = await startScripted({
+    rtc,
+    WebSocket: AnsweringSocket,
+  });
   const startedAt = role === 'offerer' ? Date.now() + 1 : 0;
   const meta = JSON.stringify({ id: 'peer', instance: 'peer', startedAt });
   const admit = () => FakeSocket.last.admit({ peers: [{ peer: 'peer', meta }] });
   admit();
   await run();
-  return { faults, addPeer, admit };
+  return { faults, addPeer, admit, linkCount, pending };
 }
 
 /** The signals of one kind that the transport has sent on its current socket. */

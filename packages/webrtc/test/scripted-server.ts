@@ -34,6 +34,9 @@ export async function startScripted(options: Partial<WebRtcOptions> = {}) {
   return {
     lists,
     transport,
+    linkCount: () => recorder.links.length,
+    /** The number of pending peers in each discovery report. */
+    pending: () => recorder.of('discovery').map(({ pending }) => pending),
     faults: () => recorder.of('fault').map(({ code, message }) => `${code}: ${message}`),
     /** Announces a younger peer, to which the transport makes an offer. */
     async addPeer(id = 'peer') {

@@ -1,8 +1,11 @@
+import { Siblings } from './siblings.ts';
+
 /**
  * The private rooms that one node belongs to, shared by all of its transports. `broadcastChannel()` links only nodes
  * with the same scope, because it would otherwise relay between rooms (W6). Emits `change`.
  */
 export class RoomScope extends EventTarget {
+  readonly siblings = new Siblings();
   readonly #tags = new Set<string>();
   #users = 0;
 
@@ -40,6 +43,11 @@ export class RoomScope extends EventTarget {
     this.#tags.add(tag);
     this.dispatchEvent(new Event('change'));
   }
+}
+
+/** Returns the siblings of a node, however its transports are nested or wrapped, until `signal` aborts. */
+export function siblingsOf(instance: string, signal: AbortSignal): Siblings {
+  return RoomScope.of(instance, signal).siblings;
 }
 
 /** The scopes that are in use, by instance. Every copy of this module shares them. */

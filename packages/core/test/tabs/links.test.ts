@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Transport } from '../../src/index.ts';
 import { Recorder } from '../../src/testing/contracts/recorder.ts';
 import { type BroadcastChannelOptions, broadcastChannel } from '../../src/transport/index.ts';
+import { siblingsOf } from '../../src/transport/room-scope.ts';
 import { VirtualLocks } from './virtual-locks.ts';
 
 interface Actor {
@@ -53,6 +54,22 @@ describe('links between tabs', () => {
   async function turns(): Promise<void> {
     for (let turn = 0; turn < 40; turn += 1) await new Promise((resolve) => setImmediate(resolve));
   }
+
+  it('W21: a tab is a sibling from its discovery until its link ends', async () => {
+    const end = new AbortController();
+    const siblings = siblingsOf('i-a', end.signal);
+    const states: (string | undefined)[] = [];
+    siblings.addEventListener('change', () => {
+      const state = siblings.stateOf('i-b');
+      if (state !== states.at(-1)) states.push(state);
+    });
+    const [one, two] = [start('a'), start('b')] as const;
+    await linked(one, two);
+    two.locks.die();
+    await linked(one);
+    end.abort();
+    expect(states).toEqual(['linking', 'linked', undefined]);
+  });
 
   it('B1: a released lock proves that a tab is gone, and emits one hint followed by linkDown', async () => {
     const [one, two, three] = [start('a'), start('b'), start('c')] as const;

@@ -1,5 +1,6 @@
 import { openChannel, type PageChannel } from '../../platform/denied-storage.ts';
 import { hold, LockNames, type Locks, whenFree } from '../../platform/locks.ts';
+import type { SiblingState, Siblings } from '../siblings.ts';
 import type { Lane, SendResult, TransportHandler } from '../transport.ts';
 import { Link, type LinkHost } from './link.ts';
 import { type HereMessage, isHere } from './message.ts';
@@ -16,6 +17,8 @@ export interface LinksOptions {
   /** `null` if Web Locks are unavailable. */
   readonly locks: Locks | null;
   readonly handler: TransportHandler;
+  /** Is notified whenever `stateOf()` may have changed. */
+  readonly siblings: Siblings;
   /** Returns a new, unique link key. */
   mintKey(): string;
   /** Called if another page steals this seat's lock. */
@@ -66,6 +69,12 @@ export class Links implements LinkHost {
     return [...this.#byKey.keys()];
   }
 
+  stateOf(instance: string): SiblingState | undefined {
+    const links = [...this.#links.values()].filter(({ seat }) => instanceOf(seat) === instance);
+    if (links.some(({ key }) => key !== null)) return 'linked';
+    return links.some(({ isPending }) => isPending) ? 'linking' : undefined;
+  }
+
   send(key: string, bytes: Uint8Array, lane: Lane): SendResult {
     return this.#byKey.get(key)?.send(bytes, lane) ?? 'dropped';
   }
@@ -112,6 +121,7 @@ export class Links implements LinkHost {
   changed(link: Link): void {
     if (this.#isClosed) return;
     if (link.isClosed) this.#forget(link);
+    this.#options.siblings.changed();
     if (this.#isSettled) this.#reportDiscovery();
   }
 
@@ -178,10 +188,11 @@ export class Links implements LinkHost {
   #addLink(seat: string, isHeld: boolean): void {
     const { instance, maxLinks } = this.#options;
     // The browser may still list the lock that this instance just released.
-    const isOwn = seat.slice(0, seat.lastIndexOf('/')) === instance;
+    const isOwn = instanceOf(seat) === instance;
     if (this.#isClosed || isOwn || this.#links.has(seat)) return;
     if (this.#links.size < maxLinks) {
       this.#links.set(seat, new Link(this, seat, isHeld));
+      this.#options.siblings.changed();
     } else if (!this.#isFull) {
       this.#isFull = true;
       const message = `broadcastChannel(): reached the limit of ${maxLinks} links. Raise maxLinks to link more tabs directly.`;
@@ -192,6 +203,8 @@ export class Links implements LinkHost {
   #settle(): void {
     if (this.#isClosed) return;
     this.#isSettled = true;
+    // After reopening, former siblings may be missing, and none of these links would report that.
+    this.#options.siblings.changed();
     this.#reportDiscovery();
   }
 
@@ -205,6 +218,10 @@ export class Links implements LinkHost {
   #channel(name: string): PageChannel {
     return openChannel(`${this.#options.root}/${name}`, this.#options.BroadcastChannel);
   }
+}
+
+function instanceOf(seat: string): string {
+  return seat.slice(0, seat.lastIndexOf('/'));
 }
 
 const NO_LOCKS =

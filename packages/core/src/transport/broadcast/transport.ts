@@ -25,6 +25,7 @@ import { type BroadcastChannelOptions, type ResolvedOptions, resolveOptions } fr
  * device, so without `quorum()`, `replicated()` can fork and its results are not final.
  *
  * If another of the node's transports has a `secret`, only nodes with the same secrets are linked.
+ * `webrtc()` keeps no link to a node that this transport reaches.
  *
  * In Node, or without Web Locks (as over plain HTTP), the transport reports `no-web-locks` and
  * failures are detected by timeout. A worker whose page enters the back/forward cache is not
@@ -85,6 +86,7 @@ class ChannelTransport implements BroadcastTransport {
     if (signal.aborted || this.#end.signal.aborted) return;
     signal.addEventListener('abort', () => void this.close(), { signal: this.#end.signal });
     this.#scope = RoomScope.of(options.instance, this.#end.signal);
+    this.#scope.siblings.addSource((instance) => this.#links?.stateOf(instance), this.#end.signal);
     const { secret } = this.#options;
     if (secret !== undefined) declareSecret(secret, options.instance, this.#end.signal);
     this.#scope.addEventListener('change', () => this.#reopen(), { signal: this.#end.signal });
@@ -109,7 +111,7 @@ class ChannelTransport implements BroadcastTransport {
 
   #open(): void {
     if (!this.#scope || !this.#start || this.#end.signal.aborted) return;
-    const scope = this.#scope.name;
+    const { name: scope, siblings } = this.#scope;
     const { handler, options, channelClass } = this.#start;
     const { name, maxLinks, locks = webLocks() ?? null } = this.#options;
     this.#openCount += 1;
@@ -122,6 +124,7 @@ class ChannelTransport implements BroadcastTransport {
       BroadcastChannel: channelClass,
       locks,
       handler,
+      siblings,
       mintKey: () => `tabs:${++this.#linkCount}`,
       lost: () => this.#reopen(),
     });
