@@ -10,7 +10,7 @@ const SETUPS = {
   lock: 'a bare Web Lock',
   job: 'one cluster',
   resources: 'ten `shared()` resources',
-  room: 'a room over WebRTC',
+  room: 'one room',
 };
 const FULL = { runs: 3, tabCount: 10, settleMs: 15_000, windowMs: 30_000 };
 const SMOKE = { runs: 1, tabCount: 2, settleMs: 0, windowMs: 200 };
