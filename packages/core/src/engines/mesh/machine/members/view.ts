@@ -41,6 +41,8 @@ export interface View extends Context, Links {
   heardAt: number;
   /** The most recently sent ping that has been answered, on any link. */
   newestReply: { readonly sentAt: number; readonly rttMs: number };
+  /** When an overdue ping was last retried although it may have been queued. */
+  tailProbeAt: number;
 
   // detector.ts
   /** When this node started, or its last stall ended. */
@@ -115,6 +117,7 @@ export function createView(options: NodeOptions): View {
     relayed: new RateLimiter(MAX_RELAYED),
     heardAt: now,
     newestReply: { sentAt: -Infinity, rttMs: 0 },
+    tailProbeAt: -Infinity,
     runningSince: now,
     graceSince: null,
     isIsolated: false,
