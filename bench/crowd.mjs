@@ -11,6 +11,7 @@ import { chromium as chromiumProgram } from '../scripts/browsers.mjs';
 import { headlessOptions } from '../scripts/chromium-options.mjs';
 import { provide } from '../scripts/program.mjs';
 import { createServers } from './connect/servers.mjs';
+import { runSimulated } from './crowd/simulated.mjs';
 import { median, row, spread, table } from './statistics.mjs';
 import { figure } from './tabs/figure.mjs';
 
@@ -26,11 +27,13 @@ const LIMIT_MS = 30_000;
 
 /** Time until a whole crowd has acted, beside a bare WebRTC mesh and PeerJS. */
 export async function run({ isSmoke }) {
+  await runSimulated({ isSmoke });
   await provide(chromiumProgram);
   const url = await startServers();
   const browser = await launchWithoutMdns();
   try {
     const pages = [];
+    console.log();
     table(['members', 'room', ...COLUMNS], []);
     for (const size of isSmoke ? [3] : [8, 16]) {
       while (pages.length < size) pages.push(await browser.newPage());
