@@ -137,12 +137,15 @@ describe.each(SEEDS)('a crowd (seed %i)', { timeout: 300_000 }, (seed) => {
 it.each([
   { size: 6, capacity: 200 },
   { size: 9, capacity: 400 },
-])('M23c: $size phones join within 6 s at $capacity messages a second', async ({ size, capacity }) => {
-  const { crowd, arrive } = cinema({});
-  await arrive(1);
-  crowd.network.capacity = capacity;
-  expectWithin(await arrive(size - 1), { ms: 6000, messages: 8 * capacity, terms: 0 });
-});
+])(
+  'M23c: $size phones join within 6 s at $capacity messages a second',
+  async ({ size, capacity }) => {
+    const { crowd, arrive } = cinema({});
+    await arrive(1);
+    crowd.network.capacity = capacity;
+    expectWithin(await arrive(size - 1), { ms: 6000, messages: 8 * capacity, terms: 0 });
+  },
+);
 
 it('E9a: a guest whose links take 7 s to open does not become a second host', async () => {
   const { crowd, arrive, serve } = cinema({});

@@ -47,9 +47,12 @@ it.each([0.05, 0.2])('M23e: a loss rate of %d is not mistaken for congestion', a
   }
 });
 
-it.each([3, 10])('M23c: long round trips among %i are not mistaken for congestion', async (nodes) => {
-  const sim = simulate({ seed: 1, nodes });
-  sim.net.latency([600, 700]);
-  await sim.run(15_000);
-  expect(await failoverMs(sim)).toBeLessThan(10_000);
-});
+it.each([3, 10])(
+  'M23c: long round trips among %i are not mistaken for congestion',
+  async (nodes) => {
+    const sim = simulate({ seed: 1, nodes });
+    sim.net.latency([600, 700]);
+    await sim.run(15_000);
+    expect(await failoverMs(sim)).toBeLessThan(10_000);
+  },
+);

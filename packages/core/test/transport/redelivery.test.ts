@@ -204,6 +204,17 @@ describe('combine, with a third member as a relay', () => {
     expect(heard).toEqual(all());
   });
 
+  it('M23d: a large message that has arrived does not keep later ones on a silent link', async () => {
+    direct.up();
+    await cluster.pass(2000);
+    say(100_000);
+    await cluster.pass(500);
+    ENDINGS['falls silent']?.(direct);
+    say();
+    await cluster.pass(3000);
+    expect(heard).toEqual([0, 1]);
+  });
+
   it('M4: relayed messages stay in order, whatever their size', async () => {
     say(1_000_000);
     say();
