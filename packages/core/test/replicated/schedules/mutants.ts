@@ -56,7 +56,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R2: promises do not bind',
     profile: 'quorum-lying',
-    seed: 9,
+    seed: 8,
     edits: [[ACCEPTOR, 'compareBallots(ballot, state.promised) < 0', 'false']],
   },
   {
@@ -140,7 +140,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R5: a delta names only a step',
     profile: 'quorum-lying',
-    seed: 2,
+    seed: 1,
     edits: [
       [HISTORY, 'isSameStamp(delta.base, result.head)', 'delta.base.step === result.head.step'],
       [HISTORY, 'isSameStamp(delta.base, base)', 'delta.base.step === base.step'],
@@ -179,7 +179,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R7: a call can overtake a lost one',
     profile: 'quorum-impatient',
-    seed: 15,
+    seed: 13,
     edits: [[EXECUTOR, 'message.previousId > lastId', 'false']],
   },
   {
@@ -194,7 +194,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R8: evictions leave no horizon',
     profile: 'quorum-impatient',
-    seed: 22,
+    seed: 2,
     edits: [[CALLERS, 'Math.max(table.horizon, oldest.index)', '0']],
   },
   {
@@ -230,7 +230,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R11: a minority forks without waiting',
     profile: 'devices',
-    seed: 16,
+    seed: 7,
     edits: [['protocol/modes/host-watch.ts', 'uptime + this.outageMs', 'uptime']],
   },
   {
@@ -248,7 +248,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R12: the newest fork wins',
     profile: 'devices-minority',
-    seed: 1,
+    seed: 3,
     edits: [[FORKS, 'a.stake - b.stake ||', 'compareStamps(a, b) ||']],
   },
   {
@@ -308,13 +308,13 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R13: a new call overtakes the backlog',
     profile: 'rooms-backlogs',
-    seed: 3,
+    seed: 1,
     edits: [[CLIENT, 'return this.#sendBacklog(', 'this.#sendBacklog(']],
   },
   {
     name: 'R13: a call is replayed once for each holder',
     profile: 'rooms-merges',
-    seed: 1,
+    seed: 3,
     edits: [
       [EXECUTOR, 'containsCall(snapshot, call) !== false', 'containsCall(snapshot, call) === null'],
     ],
@@ -352,7 +352,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R23: every user is told of a rejection',
     profile: 'rooms-merges',
-    seed: 1,
+    seed: 8,
     edits: [[BACKLOG, 'from.user === user', 'true']],
   },
   {
@@ -433,13 +433,13 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R21: the backlog is not saved',
     profile: 'rooms-backlogs',
-    seed: 3,
+    seed: 1,
     edits: [[CLIENT, 'appendTo(chunks)', 'appendTo([])']],
   },
   {
     name: 'R21: only the strongest copy is inherited',
     profile: 'rooms-frozen',
-    seed: 7,
+    seed: 4,
     edits: [[REPLICA, 'for (const copy of ranked)', 'for (const copy of [best])']],
   },
   {
@@ -487,7 +487,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'D20b: offline work outweighs a confirmed call during an outage',
     profile: 'server-outages',
-    seed: 7,
+    seed: 23,
     edits: [[SERVER, 'order || compareStakes', 'compareStakes']],
   },
   {
