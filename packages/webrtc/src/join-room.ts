@@ -100,7 +100,7 @@ export interface Room<State, A = unknown, P = object> extends Replicated<State, 
  * rejected, so listen for `rollback`. With a `server`, a call that resolves while `status` is `connected` is final,
  * and `{ final: true }` allows no other result.
  *
- * Tabs of one browser are linked by a BroadcastChannel alone, and open no WebRTC connections to each other.
+ * Tabs of one browser are linked by a BroadcastChannel alone, and keep no WebRTC connections to each other.
  * Pages with different `user`s share no saved copies, and meet only over the network, even in one browser.
  * At logout, call `forgetAll()` from `@doyen/core/replicated`.
  *

@@ -9,7 +9,8 @@ test('R24a: the panel shows the route and round-trip time to each member, and wh
   await sim.run(30_000);
   sim.add('guest');
   for (const id of ['n2', 'n3']) sim.net.cut('guest', id);
-  await sim.run(10_000);
+  // Probes through relays start once the link has had 10 s to open (M23a).
+  await sim.run(10_500);
 
   vi.stubGlobal('document', new JSDOM().window.document);
   const view = new NodeView(sim.node('guest'), (id) => id);
