@@ -71,6 +71,30 @@ describe('with a server', () => {
     ]);
   });
 
+  it.each(range(6))('M24b: a page sees the others soon after an outage (%i)', async (at) => {
+    const { sim, seenBy } = await room(4, { hasServer: true });
+    await sim.run(at * 170);
+    sim.net.cut('n3', SERVER_ID);
+    await sim.run(10_000 + at * 130);
+    expect(seenBy('n3')).toEqual([]);
+    sim.net.join('n3', SERVER_ID);
+    await sim.runUntil(() => seenBy('n3').length === 3, { withinMs: 3000 });
+  });
+
+  it('P5: cursors resume as soon as a relay replaces a failed link to the server', async () => {
+    const { sim, on, move, seenBy } = await room(3, { hasServer: true });
+    sim.net.join('n1', 'n3');
+    await sim.run(8000);
+    await move(['n2'], 2500);
+    sim.net.cut('n3', SERVER_ID);
+    const isDirect = () =>
+      sim.node(SERVER_ID).members.some(({ id, link }) => id === 'n3' && link === 'direct');
+    for (let turn = 0; turn < 50 && isDirect(); turn += 1) await move(['n2'], 100);
+    await move(['n2'], 500);
+    await sim.run(200);
+    expect(seenBy('n3')).toContain(`n2:${on('n2').value.x}`);
+  });
+
   it("P2: a value that overtakes its page's record is shown once that arrives", async () => {
     const { sim, inject, frame, seenBy } = await room(1, { hasServer: true });
     sim.add('n2');

@@ -124,7 +124,12 @@ class NodePresence extends EventTarget implements Feature {
     const { members, state } = this.#node.engine;
     if (event.type === 'message') this.#onMessage(event);
     if (event.type === 'change') this.#publisher.schedule();
-    if (event.type === 'membersuspect' || event.type === 'memberleave')
+    // After a change of route, the backoff of the one that failed would hold up values for seconds.
+    if (
+      event.type === 'membersuspect' ||
+      event.type === 'memberleave' ||
+      event.type === 'linkchange'
+    )
       this.#publisher.forget(event.member);
     if (event.type === 'memberleave' && event.reason !== 'evicted')
       this.#dropSender(event.member.instance);

@@ -3,7 +3,7 @@
 import { SERVER_ID } from '../../../../base/member.ts';
 import { wake } from '../context.ts';
 import { bestLink, isIndirect, isUsable, type Link, linksOf } from '../links/links.ts';
-import { expedite } from '../links/pings.ts';
+import { expedite, restartPings } from '../links/pings.ts';
 import { asMessage, MAX_RECORDS } from '../wire/message.ts';
 import { type Entry, isAlly, isAway, isSuspect } from './entry.ts';
 import { others, unsuspected } from './roster.ts';
@@ -60,7 +60,8 @@ function isUnited(view: View): boolean {
  */
 export function retryThroughServer(view: View, link: Link): void {
   if (isUsable(link) && link.answeredAt > -Infinity) return;
-  for (const { indirect } of others(view).filter(isSuspect)) expedite(indirect, view.now);
+  // One probe is not enough, because the server may not relay its reply before it has heard a pong itself.
+  for (const { indirect } of others(view).filter(isSuspect)) restartPings(indirect, view.now);
   wake(view);
 }
 
