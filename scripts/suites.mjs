@@ -30,7 +30,7 @@ export const PROJECTS = [
   {
     name: 'unit',
     description: 'unit and simulator tests',
-    seconds: 110,
+    seconds: 160,
     workers: 2,
     isDefault: true,
     include: ['**/*.test.ts'],
@@ -40,7 +40,7 @@ export const PROJECTS = [
     // files, the bundler is a native addon, and the type checker needs a lot of memory.
     name: 'isolated',
     description: 'unit tests that need a process of their own',
-    seconds: 60,
+    seconds: 110,
     isRandomized: true,
     isDefault: true,
     include: [
@@ -52,7 +52,7 @@ export const PROJECTS = [
   {
     name: 'simulations',
     description: 'random fault schedules, large clusters and long replicated() runs',
-    seconds: 360,
+    seconds: 420,
     workers: 2,
     isRandomized: true,
     include: [
@@ -74,7 +74,7 @@ export const PROJECTS = [
   {
     name: 'io',
     description: 'quick tests with real timers, sockets and processes',
-    seconds: 60,
+    seconds: 110,
     workers: 2,
     isRealTime: true,
     isDefault: true,
@@ -101,7 +101,7 @@ export const PROJECTS = [
   {
     name: 'real-time',
     description: 'slow tests with real timers, sockets and processes',
-    seconds: 70,
+    seconds: 100,
     // They mostly wait.
     workers: 3,
     isRealTime: true,
@@ -118,7 +118,7 @@ export const PROJECTS = [
   {
     name: 'browser',
     description: 'the remaining Chromium tests: storage, WebRTC, Yjs and React',
-    seconds: 450,
+    seconds: 620,
     workers: 2,
     isRealTime: true,
     programs: [chromium],
@@ -169,7 +169,7 @@ export const PROJECTS = [
   {
     name: 'redis',
     description: 'fencing and signaling with Redis',
-    seconds: 110,
+    seconds: 130,
     isRealTime: true,
     programs: [redis],
     include: [
@@ -199,13 +199,13 @@ export const PROJECTS = [
   {
     name: 'model-check',
     description: 'exhaustive state search of the quorum election',
-    seconds: 60,
+    seconds: 70,
     include: ['packages/core/test/checker/{checker,relevance}.test.ts'],
   },
   {
     name: 'replication',
     description: 'random schedules, mutants, crowds, slow links and lost devices of replicated()',
-    seconds: 200,
+    seconds: 270,
     workers: 2,
     isRandomized: true,
     include: [
@@ -223,7 +223,7 @@ export const PROJECTS = [
   {
     name: 'runtimes',
     description: 'Bun, Deno and workerd',
-    seconds: 220,
+    seconds: 250,
     isRealTime: true,
     include: [
       'packages/core/test/runtimes/*.test.ts',
@@ -235,7 +235,7 @@ export const PROJECTS = [
   {
     name: 'examples',
     description: 'the examples, end to end',
-    seconds: 720,
+    seconds: 920,
     isRealTime: true,
     programs: [chromium, redis],
     include: ['examples/**/*.test.ts'],
@@ -243,7 +243,7 @@ export const PROJECTS = [
   {
     name: 'pglite',
     description: 'the PGlite example, end to end',
-    seconds: 65,
+    seconds: 75,
     isRealTime: true,
     programs: [chromium],
     // Postgres takes nearly three times as long to initialize beside other browsers.
@@ -311,7 +311,7 @@ export const SUITES = [
   {
     name: 'demo',
     description: 'the demo, end to end',
-    seconds: 350,
+    seconds: 420,
     isRealTime: true,
     programs: [chromium],
     // Eight tabs need most of a core just to stay connected. With less, they evict each other.
@@ -331,7 +331,7 @@ export const SUITES = [
   {
     name: 'bench',
     description: 'a smoke run of each benchmark (connect and networks only as root)',
-    seconds: 220,
+    seconds: 290,
     isRealTime: true,
     programs: [
       chromium,
