@@ -52,7 +52,7 @@ export const PROJECTS = [
   {
     name: 'simulations',
     description: 'random fault schedules, large clusters and long replicated() runs',
-    seconds: 420,
+    seconds: 300,
     workers: 2,
     isRandomized: true,
     include: [
