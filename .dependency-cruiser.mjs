@@ -2,6 +2,7 @@
 
 const CORE = '^packages/core/src/';
 const MACHINE = `${CORE}engines/mesh/machine/`;
+const ROOM_WORKER = '^packages/room/src/cloudflare/';
 
 /** The machine's layers, lowest first. Files outside them, such as machine.ts, may import any layer. */
 const MACHINE_LAYERS = [
@@ -50,7 +51,17 @@ const rules = [
     to: { path: `${CORE}testing/` },
   },
 
-  ...folders('package', '^packages/', ['core/'], { webrtc: ['signaling/'] }),
+  ...folders('package', '^packages/', ['core/'], { webrtc: ['signaling/'], room: ['webrtc/'] }),
+  {
+    name: 'room-worker-imports-no-page-code',
+    from: { path: ROOM_WORKER },
+    to: { path: '^packages/(room|webrtc)/', pathNot: ROOM_WORKER },
+  },
+  {
+    name: 'room-page-imports-no-worker-code',
+    from: { pathNot: ROOM_WORKER },
+    to: { path: ROOM_WORKER },
+  },
 
   ...folders('core', CORE, ['base/'], {
     base: [],
@@ -63,15 +74,6 @@ const rules = [
     fence: ['store/'],
     engines: ['node/', 'transport/', 'store/', 'platform/'],
     features: ['node/', 'store/', 'platform/', 'engines/tabs/'],
-    cloudflare: [
-      'access/',
-      'engines/mesh/',
-      'features/presence/',
-      'features/replicated/',
-      'node/',
-      'store/',
-      'transport/',
-    ],
     testing: ['.*'],
   }),
   only('core-engines-mesh', CORE, 'engines/mesh/', ['(base|node|transport|store|platform)/']),

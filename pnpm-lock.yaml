@@ -109,6 +109,9 @@ importers:
       '@doyen/core':
         specifier: workspace:*
         version: link:../packages/core
+      '@doyen/room':
+        specifier: workspace:*
+        version: link:../packages/room
       '@doyen/signaling':
         specifier: workspace:*
         version: link:../packages/signaling
@@ -210,6 +213,9 @@ importers:
       '@doyen/react':
         specifier: workspace:*
         version: link:../packages/react
+      '@doyen/room':
+        specifier: workspace:*
+        version: link:../packages/room
       '@doyen/signaling':
         specifier: workspace:*
         version: link:../packages/signaling
@@ -285,9 +291,9 @@ importers:
       '@doyen/react':
         specifier: workspace:*
         version: link:../../packages/react
-      '@doyen/webrtc':
+      '@doyen/room':
         specifier: workspace:*
-        version: link:../../packages/webrtc
+        version: link:../../packages/room
       '@xyflow/react':
         specifier: 13.1.0
         version: 13.1.0(@types/react-dom@19.3.0(@types/react@19.3.4))(@types/react@19.3.4)(react-dom@19.3.1(react@19.3.1))(react@19.3.1)
@@ -322,12 +328,12 @@ importers:
       '@doyen/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@doyen/room':
+        specifier: workspace:*
+        version: link:../../packages/room
       '@doyen/signaling':
         specifier: workspace:*
         version: link:../../packages/signaling
-      '@doyen/webrtc':
-        specifier: workspace:*
-        version: link:../../packages/webrtc
 
   examples/edge-job:
     dependencies:
@@ -444,9 +450,9 @@ importers:
       '@doyen/core':
         specifier: workspace:*
         version: link:../../packages/core
-      '@doyen/webrtc':
+      '@doyen/room':
         specifier: workspace:*
-        version: link:../../packages/webrtc
+        version: link:../../packages/room
       '@doyen/yjs':
         specifier: workspace:*
         version: link:../../packages/yjs
@@ -477,9 +483,9 @@ importers:
       '@doyen/react':
         specifier: workspace:*
         version: link:../../packages/react
-      '@doyen/webrtc':
+      '@doyen/room':
         specifier: workspace:*
-        version: link:../../packages/webrtc
+        version: link:../../packages/room
       react:
         specifier: 19.3.1
         version: 19.3.1
@@ -499,12 +505,12 @@ importers:
       '@doyen/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@doyen/room':
+        specifier: workspace:*
+        version: link:../../packages/room
       '@doyen/signaling':
         specifier: workspace:*
         version: link:../../packages/signaling
-      '@doyen/webrtc':
-        specifier: workspace:*
-        version: link:../../packages/webrtc
 
   examples/socket:
     dependencies:
@@ -557,9 +563,9 @@ importers:
       '@doyen/core':
         specifier: workspace:*
         version: link:../core
-      '@doyen/webrtc':
+      '@doyen/room':
         specifier: workspace:*
-        version: link:../webrtc
+        version: link:../room
       '@testing-library/dom':
         specifier: 10.4.2
         version: 10.4.2
@@ -581,6 +587,19 @@ importers:
       react-refresh:
         specifier: 0.18.0
         version: 0.18.0
+
+  packages/room:
+    dependencies:
+      '@doyen/webrtc':
+        specifier: workspace:*
+        version: link:../webrtc
+    devDependencies:
+      '@doyen/core':
+        specifier: workspace:*
+        version: link:../core
+      '@doyen/signaling':
+        specifier: workspace:*
+        version: link:../signaling
 
   packages/signaling:
     dependencies:

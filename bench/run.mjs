@@ -72,7 +72,7 @@ function seedRange(option) {
 /** Benchmarks measure the built packages, which is what users run. */
 async function build() {
   if (!(await install())) throw new Error('The dependencies could not be installed.');
-  const packages = ['core', 'signaling', 'webrtc', 'yjs'].map((name) => `packages/${name}`);
+  const packages = ['room', 'yjs'].map((name) => `packages/${name}`);
   const { code } = await command(process.execPath, [tool('typescript', 'tsc'), '-b', ...packages], {
     cwd: root,
     limitMs: BUILD_LIMIT_MS,

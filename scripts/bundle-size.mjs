@@ -19,7 +19,7 @@ export const APPS = {
   'mesh + quorum': { '@doyen/core': ['join', 'memory', 'quorum'] },
   'mesh + service': { '@doyen/core': ['join', 'memory'], ...SERVICE },
   'mesh + webrtc': { '@doyen/core': ['join'], '@doyen/webrtc': ['webrtc'] },
-  room: { '@doyen/webrtc/room': ['joinRoom'] },
+  room: { '@doyen/room': ['joinRoom'] },
 };
 
 /** Loaded only on plain HTTP. Every other `import()` counts toward the size. */

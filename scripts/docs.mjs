@@ -5,7 +5,7 @@ import { command } from './command.mjs';
 import { install, nodeProblem, root, tool } from './workspace.mjs';
 
 const BUILD_LIMIT_MS = 180_000;
-const PACKAGES = ['webrtc', 'signaling', 'yjs', 'react'].map((name) => `packages/${name}`);
+const PACKAGES = ['room', 'yjs', 'react'].map((name) => `packages/${name}`);
 
 async function main() {
   const problem = nodeProblem();

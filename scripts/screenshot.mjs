@@ -40,7 +40,7 @@ async function stageFailover(page) {
   await waitForProgress(page, 0.8);
 }
 
-const packages = ['webrtc', 'signaling', 'yjs'].map((name) => `packages/${name}`);
+const packages = ['room', 'yjs'].map((name) => `packages/${name}`);
 await run(tool('typescript', 'tsc'), '-b', ...packages);
 await run(tool('vite', 'vite'), 'build', 'demo', '--logLevel', 'warn');
 // Imported lazily, because it needs the packages that were just built.

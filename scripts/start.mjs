@@ -20,7 +20,7 @@ async function main() {
 /** The servers always need a build. The page needs one only outside dev mode. */
 async function build({ dev }) {
   console.log('Building…');
-  const names = ['webrtc', 'signaling', 'yjs', 'react'].map((name) => `packages/${name}`);
+  const names = ['room', 'yjs', 'react'].map((name) => `packages/${name}`);
   const packages = await run('typescript', 'tsc', ['-b', ...names]);
   // On a slow machine, the bundler warns about its own timing.
   return packages && (dev || (await run('vite', 'vite', ['build', 'demo', '--logLevel', 'error'])));

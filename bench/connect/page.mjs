@@ -1,8 +1,8 @@
 // Each contender has a host, and a guest that resolves on the host's first answer. Both return a cleanup function.
 import { join } from '@doyen/core';
 import { service } from '@doyen/core/service';
+import { joinRoom } from '@doyen/room';
 import { webrtc } from '@doyen/webrtc';
-import { joinRoom } from '@doyen/webrtc/room';
 import { Peer } from 'peerjs';
 
 async function startService(id, { room }) {

@@ -1,5 +1,5 @@
 // Each contender resolves once the host has confirmed this page's seat. The host has seat 0.
-import { joinRoom } from '@doyen/webrtc/room';
+import { joinRoom } from '@doyen/room';
 import { Peer } from 'peerjs';
 import { barePresence, moveCursor } from './cursor.mjs';
 

@@ -1,9 +1,9 @@
 // Three ways to share a table of rows, and to change one number in it from any member.
 
-import { state } from '@doyen/core/internal';
 import { replicated } from '@doyen/core/replicated';
 import { service } from '@doyen/core/service';
 import * as Y from 'yjs';
+import { state } from '../../packages/core/dist/features/service/state.js';
 
 /** Each row is about 100 bytes of JSON. */
 const createList = (length, textLength = 78) =>

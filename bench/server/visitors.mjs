@@ -1,6 +1,6 @@
 import { on, once } from 'node:events';
 import { memoryStore } from '@doyen/core/store';
-import { joinRoom } from '@doyen/webrtc/room';
+import { joinRoom } from '@doyen/room';
 import { WebSocket } from 'ws';
 import { seats } from './seats.mjs';
 

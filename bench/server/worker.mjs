@@ -1,5 +1,5 @@
 // Serves both contenders. The counter is global, so that reading it wakes neither object.
-import { durableRoom, handleRoom } from '@doyen/core/cloudflare';
+import { durableRoom, handleRoom } from '@doyen/room/cloudflare';
 import { seats } from './seats.mjs';
 
 const authorize = ({ token }) => ({ user: token });

@@ -44,7 +44,7 @@ async function printProviders() {
       await added('Doyen, without `node`', []),
       await added('Doyen, with a `node` of tabs', [JOIN]),
       await added('Doyen, with a `node` of a WebRTC mesh', MESH),
-      await added('Doyen, beside `joinRoom()`', [use('@doyen/webrtc/room', ['joinRoom'])]),
+      await added('Doyen, beside `joinRoom()`', [use('@doyen/room', ['joinRoom'])]),
     ],
   );
 }

@@ -9,7 +9,7 @@ const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '../..')
 export default function build(): void {
   const run = (script: string, ...args: string[]) =>
     execFileSync(process.execPath, [script, ...args], { cwd: root, stdio: 'inherit' });
-  const packages = ['webrtc', 'signaling', 'yjs', 'react'].map((name) => `packages/${name}`);
+  const packages = ['room', 'yjs', 'react'].map((name) => `packages/${name}`);
   run(tool('typescript', 'tsc'), '-b', ...packages);
   run(tool('vite', 'vite'), 'build', 'demo', '--logLevel', 'warn');
 }

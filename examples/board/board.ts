@@ -1,5 +1,4 @@
-import { secretFromUrl } from '@doyen/webrtc';
-import { joinRoom } from '@doyen/webrtc/room';
+import { joinRoom, secretFromUrl } from '@doyen/room';
 import { definition } from './definition.ts';
 import { type Options, type Point, type Positions, sample } from './model.ts';
 

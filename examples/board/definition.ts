@@ -1,4 +1,4 @@
-import type { Actions } from '@doyen/core/replicated';
+import type { Actions } from '@doyen/room';
 import type { Card, Content, Edge, Positions, State } from './model.ts';
 
 const initial: State = { isSeeded: false, cards: {}, edges: {} }; // each keyed by id

@@ -1,4 +1,4 @@
-import type { RoomOptions } from '@doyen/webrtc/room';
+import type { RoomOptions } from '@doyen/room';
 
 export type Point = { x: number; y: number };
 export type Card = { title: string; position: Point };

@@ -1,4 +1,4 @@
-import { joinRoom } from '@doyen/webrtc/room';
+import { joinRoom } from '@doyen/room';
 import { cinema } from './cinema.js';
 
 const token = location.hash.slice(1);

@@ -1,4 +1,4 @@
-import * as rooms from '@doyen/core/cloudflare';
+import * as rooms from '@doyen/room/cloudflare';
 import * as signaling from '@doyen/signaling/cloudflare';
 import { cinema } from './cinema.js';
 

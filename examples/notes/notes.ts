@@ -1,5 +1,4 @@
-import type { DoyenNode } from '@doyen/core';
-import { forgetAll } from '@doyen/core/replicated';
+import { type DoyenNode, forgetAll } from '@doyen/room';
 import { doyenProvider } from '@doyen/yjs';
 import { toHexString } from 'lib0/buffer';
 import { digest } from 'lib0/hash/sha256'; // crypto.subtle is missing on plain HTTP

@@ -1,6 +1,7 @@
 // The buttons that break things. An application needs none of this.
-import type { DoyenNode } from '@doyen/core';
+
 import { useLeader } from '@doyen/react';
+import type { DoyenNode } from '@doyen/room';
 import { type ReactNode, useEffect, useState } from 'react';
 import { network } from '../seats/offline-switch.ts';
 

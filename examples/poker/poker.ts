@@ -1,4 +1,4 @@
-import { joinRoom, type RoomOptions } from '@doyen/webrtc/room';
+import { joinRoom, type RoomOptions } from '@doyen/room';
 
 export const DECK = [1, 2, 3, 5, 8, 13, 21];
 export const ROUND_MS = 60_000;

@@ -1,4 +1,4 @@
-import { joinRoom, type RoomOptions } from '@doyen/webrtc/room';
+import { joinRoom, type RoomOptions } from '@doyen/room';
 
 /** A seat that is not free. `heldUntil` is `null` once it is sold. */
 export interface Booking {

@@ -15,11 +15,12 @@ import { launchHeadless } from '../../test-support/browsers/chromium-fixture.ts'
 import { Site } from '../../test-support/site.ts';
 import { readSnippet } from '../../test-support/snippet.mjs';
 import { command } from '../command.mjs';
+import { packagesOf } from '../release/packages.mjs';
 import { pnpm, root, tool } from '../workspace.mjs';
 
 // Tests the published artifacts by packing them and installing the tarballs into a blank project.
 
-const PACKAGES = ['core', 'signaling', 'webrtc', 'yjs', 'react'];
+const PACKAGES = ['core', 'signaling', 'webrtc', 'room', 'yjs', 'react'];
 const LIMIT_MS = 100_000;
 
 const scratch = mkdtempSync(path.join(tmpdir(), 'doyen-pack-'));
@@ -44,7 +45,8 @@ beforeAll(async () => {
     const [, name = ''] = /^doyen-([a-z]+)-/.exec(file) ?? [];
     tarballs.set(name, path.join(packed, file));
   }
-  await installAll();
+  // The server's declarations refer to Node's types.
+  await install(folder, [...PACKAGES.map(tarball), '@types/node@20']);
 }, 2 * LIMIT_MS);
 
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
@@ -181,6 +183,74 @@ describe('a blank project', () => {
   });
 });
 
+describe('a blank project that installs a room, as `npm run pack` says', () => {
+  const project = path.join(scratch, 'room');
+  const guide = (marker: string) => readSnippet('docs/guide/edge-workers.md', marker);
+  const sources = {
+    'readme.ts': readSnippet('README.md', 'joinRoom('),
+    'page.ts': guide('secretFromUrl()'),
+    'cinema.ts': guide('// cinema.ts'),
+    'worker.ts': guide('// worker.ts'),
+  };
+
+  beforeAll(async () => {
+    await install(project, packagesOf('room').map(tarball));
+    for (const [file, source] of Object.entries(sources))
+      writeFileSync(path.join(project, file), source);
+  });
+
+  /** Bundles as Wrangler does, and lists the files that contribute any code. */
+  async function bundledFiles(contents: string): Promise<string> {
+    const { metafile } = await build({
+      stdin: { contents, resolveDir: project },
+      absWorkingDir: project,
+      bundle: true,
+      write: false,
+      metafile: true,
+      format: 'esm',
+      external: ['cloudflare:workers'],
+    });
+    const inputs = Object.values(metafile.outputs).flatMap(({ inputs }) => Object.entries(inputs));
+    return inputs.flatMap(([file, { bytesInOutput }]) => (bytesInOutput ? [file] : [])).join('\n');
+  }
+
+  test("compiles the README's room and the guide's Worker, which import no other package", async () => {
+    const imported = Object.values(sources).flatMap((source) => source.match(/@doyen\/\w+/g));
+    expect(new Set(imported)).toEqual(new Set(['@doyen/room']));
+    const app = `declare const button: HTMLButtonElement;
+      declare function notify(message: string): void;
+      declare function render(value: unknown): void;`;
+    writeFileSync(path.join(project, 'app.d.ts'), app);
+    const options = ['--strict', '--target', 'es2022', '--module', 'nodenext', '--noEmit'];
+    const files = ['--allowImportingTsExtensions', 'app.d.ts', ...Object.keys(sources)];
+    await succeed(run(tool('typescript', 'tsc'), [...options, ...files], project));
+  });
+
+  test('bundles no WebRTC into the Worker, even if it creates secrets', async () => {
+    const files = await bundledFiles(
+      "export * from './worker.ts'; export { createSecret } from '@doyen/room';",
+    );
+    expect(files).toContain('@doyen/room/dist/cloudflare/');
+    expect(files).not.toMatch(/@doyen\/(webrtc|signaling)\//);
+  });
+
+  test('bundles no server code into a page', async () => {
+    const files = await bundledFiles("export * from '@doyen/room';");
+    expect(files).toContain('@doyen/webrtc/');
+    expect(files).not.toMatch(/\/(cloudflare|ws)\/|@doyen\/signaling\/dist\/(hub|node|cluster)\//);
+  });
+
+  test('has one copy of the core, which no package may bring for itself', () => {
+    const { packages } = JSON.parse(readFileSync(path.join(project, 'package-lock.json'), 'utf8'));
+    const installed = Object.entries<{ dependencies?: object }>(packages);
+    const where = (isMatch: (entry: (typeof installed)[number]) => boolean) =>
+      installed.filter(isMatch).map(([location]) => location);
+    expect(where(([at]) => at.endsWith('@doyen/core'))).toEqual(['node_modules/@doyen/core']);
+    // The empty location is the project itself.
+    expect(where(([, { dependencies = {} }]) => '@doyen/core' in dependencies)).toEqual(['']);
+  });
+});
+
 describe('the single-file module', () => {
   const read = () =>
     readFileSync(path.join(folder, 'node_modules/@doyen/core/dist/doyen.js'), 'utf8');
@@ -239,7 +309,7 @@ await node.leave();
 
 const VITE_MAIN = `import { join } from '@doyen/core';
 import { webrtc } from '@doyen/webrtc';
-import { joinRoom } from '@doyen/webrtc/room';
+import { joinRoom } from '@doyen/room';
 import { doyenProvider } from '@doyen/yjs';
 import { hocuspocusProvider } from '@doyen/yjs/hocuspocus';
 import { Doc } from 'yjs';
@@ -273,15 +343,14 @@ server.stdout.on('data', (chunk) => {
 `;
 }
 
-async function installAll(): Promise<void> {
-  mkdirSync(folder);
+/** Installs the tarballs together, so that they resolve each other instead of using the registry. */
+async function install(project: string, packages: string[]): Promise<void> {
+  mkdirSync(project);
   const manifest = { name: 'blank', private: true, type: 'module' };
-  writeFileSync(path.join(folder, 'package.json'), JSON.stringify(manifest));
-  // Install them together so that they resolve each other instead of using the registry.
-  const args = ['install', '--no-audit', '--no-fund', ...PACKAGES.map(tarball)];
-  // The server's declarations refer to Node's types.
-  args.push('@types/node@20');
-  await succeed(command('npm', args, quiet(folder)));
+  writeFileSync(path.join(project, 'package.json'), JSON.stringify(manifest));
+  await succeed(
+    command('npm', ['install', '--no-audit', '--no-fund', ...packages], quiet(project)),
+  );
 }
 
 function readmeExamples(): string[] {

@@ -2,7 +2,7 @@
 import { readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { pnpm, root } from '../workspace.mjs';
-import { LIMIT_MS, rebuild, succeed } from './packages.mjs';
+import { LIMIT_MS, packagesOf, rebuild, succeed } from './packages.mjs';
 
 const destination = path.join(root, 'release');
 
@@ -12,9 +12,21 @@ const args = ['--recursive', '--filter', './packages/*', 'pack', '--pack-destina
 await succeed('pnpm pack', pnpm(args, { limitMs: LIMIT_MS, quiet: true }));
 
 const files = readdirSync(destination);
-const core = files.filter((file) => file.startsWith('doyen-core-'));
-console.log(`\nIn your project, install @doyen/core:\n\n  ${installCommand(core)}`);
-console.log(`\nOr install every package:\n\n  ${installCommand(files)}\n`);
+const uses = {
+  'a job, or one socket for all tabs': packagesOf('core'),
+  'a room': packagesOf('room'),
+  Yjs: packagesOf('yjs'),
+  'everything, including React': files.map(nameOf),
+};
+console.log('\nIn your project, run one of these commands.');
+for (const [use, names] of Object.entries(uses)) {
+  const tarballs = files.filter((file) => names.includes(nameOf(file)));
+  console.log(`\nFor ${use}:\n\n  ${installCommand(tarballs)}`);
+}
+
+function nameOf(tarball) {
+  return tarball.split('-')[1];
+}
 
 function installCommand(tarballs) {
   return `npm install ${tarballs.map((file) => `"${path.join(destination, file)}"`).join(' ')}`;

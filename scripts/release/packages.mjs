@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { command } from '../command.mjs';
 import { install, nodeProblem, root, tool } from '../workspace.mjs';
@@ -9,6 +9,21 @@ export const LIMIT_MS = 600_000;
 export const folders = readdirSync(path.join(root, 'packages'))
   .map((name) => path.join(root, 'packages', name))
   .filter((folder) => existsSync(path.join(folder, 'package.json')));
+
+/**
+ * Returns the folder names of a package and of those that it needs. Until they are on the registry, npm cannot fetch them itself.
+ *
+ * @param {string} name
+ * @returns {string[]}
+ */
+export function packagesOf(name) {
+  const file = path.join(root, 'packages', name, 'package.json');
+  const { dependencies, peerDependencies } = JSON.parse(readFileSync(file, 'utf8'));
+  const needed = Object.keys({ ...dependencies, ...peerDependencies })
+    .filter((dependency) => dependency.startsWith('@doyen/'))
+    .flatMap((dependency) => packagesOf(path.posix.basename(dependency)));
+  return [...new Set([name, ...needed])];
+}
 
 /** Returns the paths of the changesets that no version includes yet. */
 export function pendingChangesets() {

@@ -134,7 +134,7 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'W5: reports an unreachable server once and keeps retrying until it finds its peers',
   ),
   'access-denied': recovers(
-    'webrtc/test/native/access.ts',
+    'room/test/access/access.ts',
     'W19b: a denied member is cut off, and its calls merge once it is admitted',
   ),
   'signaling-refused': recovers(

@@ -4,10 +4,10 @@ import { files, isProduct, parse, visit } from './source.ts';
 
 /** A download can fail, so each of these must be awaited by a call that then rejects (ADR 12). */
 const AWAITED_BY_A_CALLER = [
-  // The Worker's own startup. The module is built into the runtime.
-  'packages/core/src/cloudflare/room-object.ts',
   // `join()`
   'packages/core/src/engines/tabs/join.ts',
+  // The Worker's own startup. The module is built into the runtime.
+  'packages/room/src/cloudflare/room-object.ts',
   // The `doyen-signaling` command, before it starts serving.
   'packages/signaling/src/cluster/redis-connection.ts',
 ];

@@ -122,7 +122,7 @@ async function bundleScripts() {
 /** Bundles a snippet, and exposes one of its variables as a global. */
 async function bundle(snippet, name) {
   const contents = `Object.defineProperty(globalThis, '${name}', { get: () => ${name} });\n${snippet}`;
-  const stdin = { contents, loader: 'ts', resolveDir: pathOf('packages/webrtc') };
+  const stdin = { contents, loader: 'ts', resolveDir: pathOf('packages/room') };
   const { outputFiles } = await build({ stdin, bundle: true, write: false, format: 'esm' });
   return outputFiles[0].text;
 }

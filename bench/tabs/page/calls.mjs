@@ -1,8 +1,8 @@
-import { state } from '@doyen/core/internal';
 import { service } from '@doyen/core/service';
 import { join } from '@doyen/core/tabs';
 import { expose, wrap } from 'comlink';
 import { Tab } from 'tab-election';
+import { state } from '../../../packages/core/dist/features/service/state.js';
 import { INPUT, measureMessageRate, measureRate } from './rates.mjs';
 
 const me = crypto.randomUUID();

@@ -1,4 +1,4 @@
-import { joinRoom } from '@doyen/webrtc/room';
+import { joinRoom } from '@doyen/room';
 
 const signaling = new URLSearchParams(location.search).get('signaling');
 const connections = [];

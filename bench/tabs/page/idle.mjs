@@ -1,6 +1,6 @@
 import { shared } from '@doyen/core/shared';
 import { join } from '@doyen/core/tabs';
-import { joinRoom } from '@doyen/webrtc/room';
+import { joinRoom } from '@doyen/room';
 
 const signaling = new URLSearchParams(location.search).get('signaling');
 

@@ -10,7 +10,7 @@ import { openSite } from '../../../test-support/site.ts';
 import { PATIENTLY } from '../../tabs.ts';
 
 const WORKER = `
-  import { durableRoom, handleRoom } from '@doyen/core/cloudflare';
+  import { durableRoom, handleRoom } from '@doyen/room/cloudflare';
   import { definition } from '../definition.ts';
   export class Room extends durableRoom(() => ({ ...definition, authorize: () => true })) {}
   export default { fetch: (request, env) => handleRoom(request, env.ROOMS) };`;

@@ -1,4 +1,4 @@
-import { createSecret } from '@doyen/webrtc';
+import { createSecret } from '@doyen/room';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { launchHeadless } from '../../../test-support/browsers/chromium-fixture.ts';

@@ -1,5 +1,5 @@
 // Makes the recipe available to the test as `notesApp`.
-import { joinRoom } from '@doyen/webrtc/room';
+import { joinRoom } from '@doyen/room';
 import { forgetAllWithNotes, forgetNotes, openNotes } from '../notes.ts';
 
 export type Key = Parameters<typeof forgetNotes>[0];

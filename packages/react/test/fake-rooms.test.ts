@@ -1,8 +1,7 @@
 // @vitest-environment jsdom
 import { fakeTabs } from '@doyen/core/testing';
 import { usePresence, useRoom } from '@doyen/react';
-import { createSecret } from '@doyen/webrtc';
-import { joinRoom } from '@doyen/webrtc/room';
+import { createSecret, joinRoom } from '@doyen/room';
 import { cleanup, configure, renderHook, waitFor } from '@testing-library/react';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 

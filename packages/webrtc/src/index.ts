@@ -6,5 +6,4 @@
 export { createSecret } from '@doyen/core/internal';
 export type { WebRtcOptions } from './options.ts';
 export type { RtcImplementation } from './rtc.ts';
-export { secretFromUrl } from './secret-from-url.ts';
 export { webrtc } from './transport.ts';

@@ -2,10 +2,10 @@
 // A change that has to remove one of these tests removes a required feature.
 import { highestId, oldestNode, type QuorumOptions, quorum, type Term } from '@doyen/core';
 import { memoryFence } from '@doyen/core/fence';
-import { state } from '@doyen/core/internal';
 import { service } from '@doyen/core/service';
 import { type SimulateOptions, type Simulation, simulate } from '@doyen/core/testing';
 import { describe, expect, it } from 'vitest';
+import { state } from '../../src/features/service/state.ts';
 
 const IDS = ['a', 'b', 'c'];
 

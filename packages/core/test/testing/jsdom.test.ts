@@ -16,7 +16,7 @@ function browserEntryPoints(name: string): string[] {
 
 // Unlike Vitest's jsdom environment, Jest's hides the globals of Node.js, such as TextEncoder.
 test('importing Doyen and calling shared() need only the globals of jsdom', async () => {
-  const files = ['core', 'react', 'signaling', 'webrtc', 'yjs'].flatMap(browserEntryPoints);
+  const files = ['core', 'react', 'room', 'signaling', 'webrtc', 'yjs'].flatMap(browserEntryPoints);
   const contents = `${files.map((file) => `import '${file}';`).join('\n')}
     import { shared } from './core/src/features/shared/index.ts';
     window.snapshot = shared('prices', () => {}, { initial: { euro: 1 } }).getSnapshot();`;

@@ -35,7 +35,7 @@ async function bundle(source: string, component: string): Promise<string> {
 /** A counter reveals a new leader that starts from a stale value. */
 const ORDERS = `
 import { useLeader, useNode, useService } from '@doyen/react';
-import { state } from '@doyen/core/internal';
+import { state } from '../../../core/src/features/service/state.ts';
 import { useSyncExternalStore } from 'react';
 
 function Orders() {

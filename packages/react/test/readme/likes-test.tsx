@@ -1,7 +1,7 @@
 // @vitest-environment jsdom
 import { fakeTabs } from '@doyen/core/testing';
 import { useRoom } from '@doyen/react';
-import { joinRoom } from '@doyen/webrtc/room';
+import { joinRoom } from '@doyen/room';
 import { render, screen } from '@testing-library/react';
 import { onTestFinished, test } from 'vitest';
 

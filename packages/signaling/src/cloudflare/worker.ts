@@ -87,6 +87,6 @@ export async function removeMembers(
   const { ok } = await rooms.get(rooms.idFromName(who.room)).fetch(request);
   if (!ok)
     throw new TypeError(
-      "removeMembers(): rooms is not bound to a signalingRoom(). For a durableRoom(), import removeMembers from '@doyen/core/cloudflare'.",
+      "removeMembers(): rooms is not bound to a signalingRoom(). For a durableRoom(), import removeMembers from '@doyen/room/cloudflare'.",
     );
 }

@@ -1,4 +1,3 @@
-import { state } from '@doyen/core/internal';
 import { useLeader, useNode, useService } from '@doyen/react';
 import {
   createElement,
@@ -8,6 +7,7 @@ import {
   useState,
   useSyncExternalStore,
 } from 'react';
+import { state } from '../../../../core/src/features/service/state.ts';
 
 /** Tests choose the cluster through the URL fragment. */
 const cluster = decodeURIComponent(globalThis.location?.hash.slice(1) ?? '') || 'react';

@@ -1,5 +1,5 @@
 // A room whose pages come and go: by navigating, or by changing a single-page app's route.
-import { joinRoom } from '@doyen/webrtc/room';
+import { joinRoom } from '@doyen/room';
 import { createElement, useEffect } from 'react';
 import { createRoot } from 'react-dom/client';
 import { browserKey } from '../../../../core/src/platform/browser-key.ts';

@@ -1,0 +1,128 @@
+import {
+  ANYTHING,
+  checkOrigins,
+  checkRemoval,
+  checkRequired,
+  checkValue,
+  FUNCTION,
+  OBJECT,
+  ORIGINS,
+  type Rule,
+  type Rules,
+  withMethods,
+} from '@doyen/core/internal';
+import type { Actions } from '@doyen/core/replicated';
+import { RoomObject, route } from './room-object.ts';
+import type {
+  AnyOptions,
+  DurableRoom,
+  DurableRoomOptions,
+  ObjectContext,
+  RoomNamespace,
+} from './types.ts';
+
+/**
+ * Creates the Durable Object class for rooms that pages enter with `joinRoom({ server })`.
+ *
+ * The object runs the actions whenever it is reachable, and saves each result before it confirms it, so
+ * that result is final. It stops 5 s after the last visitor has left, and `call.after()` timers then wait for the next one.
+ *
+ * @param options - Returns the room's options. Called every time a room wakes up.
+ * @returns A class for the Worker to export. Its constructor throws a `TypeError` or `RangeError` if an option
+ * is missing, unknown or invalid.
+ * @throws TypeError if `options` is not a function.
+ * @example
+ * export class Room extends durableRoom((env: Env) => ({
+ *   ...cinema, // { initial, actions }, which the page imports too
+ *   authorize: ({ token }) => verify(token, env),
+ * })) {}
+ */
+export function durableRoom<Env, State extends object, A extends Actions<State>>(
+  options: (env: Env) => DurableRoomOptions<State, A>,
+): new (
+  ctx: ObjectContext,
+  env: Env,
+) => DurableRoom {
+  const expected = 'a function, as in durableRoom((env) => ({ initial, actions, authorize }))';
+  checkValue('options', options, { ...FUNCTION, expected }, 'durableRoom()');
+  return class extends RoomObject {
+    constructor(ctx: ObjectContext, env: Env) {
+      const given = options(env) as unknown as AnyOptions;
+      checkRequired(RULES, given, ['initial', 'actions', 'authorize'], 'durableRoom()');
+      checkOrigins(given.origins, 'durableRoom()');
+      super(ctx, env, given);
+    }
+  };
+}
+
+/**
+ * Routes a page's request to its room, which the last segment of the path names.
+ *
+ * @param request - The incoming request.
+ * @param rooms - The namespace bound to the class from {@link durableRoom}.
+ * @returns The room's response. Without waking a room, it is 404 for an invalid name, and 426 for plain HTTP.
+ * @example
+ * export default { fetch: (request, env) => handleRoom(request, env.ROOMS) };
+ */
+export async function handleRoom(request: Request, rooms: RoomNamespace): Promise<Response> {
+  const room = route(request);
+  return typeof room === 'string' ? stubOf(rooms, room, 'handleRoom()').fetch(request) : room;
+}
+
+/**
+ * Disconnects a user's pages from a room, which makes them fail with `removed`. Deny the user in `authorize`
+ * first, or they can enter again. If the room uses signaling, remove them from that server too.
+ *
+ * @param rooms - The namespace bound to the class from {@link durableRoom}.
+ * @param who - The `room` that `authorize` received, and the `user` that it returned. Omit `user` for everyone.
+ * @throws TypeError or RangeError if `room` is missing or a property is invalid.
+ */
+export async function removeMembers(
+  rooms: RoomNamespace,
+  who: { readonly room: string; readonly user?: string },
+): Promise<void> {
+  checkRequired({ room: ROOM_ID, user: ANYTHING }, who, ['room'], 'removeMembers()');
+  checkRemoval(who);
+  await stubOf(rooms, who.room, 'removeMembers()').removeMembers(who.user);
+}
+
+/**
+ * Deletes everything that a room's object has stored. Devices keep their copies, and the next one to
+ * connect brings the room back, unless `authorize` refuses it.
+ *
+ * @param rooms - The namespace bound to the class from {@link durableRoom}.
+ * @param room - The `room` that `authorize` received.
+ * @throws TypeError or RangeError if `room` is not a room id.
+ */
+export async function deleteRoom(rooms: RoomNamespace, room: string): Promise<void> {
+  checkValue('room', room, ROOM_ID, 'deleteRoom()');
+  await stubOf(rooms, room, 'deleteRoom()').deleteRoom();
+}
+
+function stubOf(rooms: RoomNamespace, room: string, operation: string): RoomObject {
+  const expected = 'a Durable Object binding, such as env.ROOMS';
+  checkValue('rooms', rooms, { ...withMethods('idFromName', 'get'), expected }, operation);
+  return rooms.get(rooms.idFromName(room)) as RoomObject;
+}
+
+/** Stricter than for signaling, because a cluster name such as a UUID would silently select another object. */
+const ROOM_ID: Rule = {
+  type: 'string',
+  expected: 'the room that authorize received, or roomIdOf(cluster)',
+  isMet: (room) => typeof room === 'string' && /^[\w-]{43}$/.test(room),
+};
+
+// `replicated()` checks the values of its own options.
+const RULES: Rules<AnyOptions> = {
+  initial: { expected: 'an object or an array', isMet: (value) => Object(value) === value },
+  actions: OBJECT,
+  overwrite: ANYTHING,
+  version: ANYTHING,
+  migrate: ANYTHING,
+  authorize: {
+    ...FUNCTION,
+    expected: 'a function that checks the token, or () => true to admit anyone',
+  },
+  origins: ORIGINS,
+  onError: FUNCTION,
+};

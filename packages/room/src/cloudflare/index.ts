@@ -1,0 +1,9 @@
+/**
+ * Rooms on Cloudflare: a Durable Object keeps each room's state between visits.
+ *
+ * @packageDocumentation
+ */
+export type { AuthorizeRequest, Permission } from '@doyen/core/internal';
+export { roomIdOf } from '@doyen/core/internal';
+export { deleteRoom, durableRoom, handleRoom, removeMembers } from './durable-room.ts';
+export type { DurableRoom, DurableRoomOptions, RoomNamespace } from './types.ts';

@@ -1,0 +1,135 @@
+import {
+  type AuthorizeRequest,
+  addressKey,
+  attempt,
+  CLOSE,
+  ForwardedSocket,
+  formatDuration,
+  MAX_FRAME_BYTES,
+  MAX_TIMER_MS,
+  type Permission,
+  peekFrame,
+  RateLimiter,
+  readPermission,
+  readTicket,
+  type ServerSocket,
+  TIMED_OUT,
+  type Ticket,
+  within,
+} from '@doyen/core/internal';
+import type { AnyOptions } from './types.ts';
+
+export interface Reception {
+  readonly isOriginAllowed: boolean;
+  readonly authorize: AnyOptions['authorize'];
+  canAuthorize(): boolean;
+  onAdmitted(cluster: string): void;
+  /** One of the visitor's unfinished messages has grown. */
+  onBuffered(): void;
+  /** The socket has closed, and no call of `authorize` is still running for it. */
+  onGone(): void;
+  onError(error: unknown): void;
+}
+
+/** One socket to a room. Its messages reach the room's node only after it has been authorized. */
+export class Visitor extends ForwardedSocket {
+  stage: 'arrived' | 'authorizing' | 'admitted' = 'arrived';
+  isClosed = false;
+  user: string | undefined;
+  /** Whose share this socket counts toward: its address, until `authorize` names a user. */
+  owner: string;
+  heardAt = Date.now();
+  /** The messages that the socket's link is still reassembling, by lane. */
+  readonly unfinished = new Map<number, { bytes: number; startedAt: number }>();
+  readonly #client: Omit<AuthorizeRequest, 'token'>;
+  readonly #reception: Reception;
+  readonly #rate = new RateLimiter(MAX_VISITOR_MESSAGES);
+  /** The deadline for the ticket, and later the end of the permission. */
+  #timer: ReturnType<typeof setTimeout>;
+
+  constructor(socket: ServerSocket, client: Omit<AuthorizeRequest, 'token'>, reception: Reception) {
+    super(socket);
+    this.owner = `address ${addressKey(client.address)}`;
+    this.#client = client;
+    this.#reception = reception;
+    this.#timer = setTimeout(() => this.close(CLOSE.silent, 'no ticket'), TICKET_MS);
+  }
+
+  override onMessage(data: string | ArrayBuffer): void {
+    if (this.isClosed) return;
+    this.heardAt = Date.now();
+    if (this.stage !== 'admitted') {
+      const ticket = this.stage === 'arrived' && readTicket(data, this.#client.room);
+      if (ticket) void this.#admit(ticket);
+      else this.close(CLOSE.malformed, 'invalid ticket');
+    } else if (!this.#rate.take(Date.now(), RATE_WINDOW_MS)) this.close(CLOSE.flood, 'flood');
+    else if (typeof data === 'string') super.onMessage(data);
+    else if (data.byteLength > MAX_FRAME_BYTES) this.close(CLOSE.malformed, 'no frame');
+    else this.#onFrame(data);
+  }
+
+  /** Does not wait for the other end, because a device that has vanished never answers. */
+  override close(code: number = CLOSE.done, reason = ''): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    clearTimeout(this.#timer);
+    attempt(() => super.close(code, reason));
+    this.onClose(code, reason);
+    // Otherwise a client could start any number of checks, by closing each socket after its ticket.
+    if (this.stage !== 'authorizing') this.#reception.onGone();
+  }
+
+  #onFrame(frame: ArrayBuffer): void {
+    const { lane, isLast } = peekFrame(new Uint8Array(frame));
+    super.onMessage(frame);
+    if (isLast) return void this.unfinished.delete(lane);
+    const { bytes = 0, startedAt = Date.now() } = this.unfinished.get(lane) ?? {};
+    this.unfinished.set(lane, { bytes: bytes + frame.byteLength, startedAt });
+    this.#reception.onBuffered();
+  }
+
+  async #admit({ cluster, token, user }: Ticket): Promise<void> {
+    // Not at the upgrade, whose status a browser cannot read.
+    if (!this.#reception.isOriginAllowed)
+      return this.close(CLOSE.otherOrigin, 'origin not allowed');
+    if (!this.#reception.canAuthorize())
+      return this.close(CLOSE.unavailable, 'too many arrivals from this address');
+    clearTimeout(this.#timer);
+    this.stage = 'authorizing';
+    const permission = await this.#authorize(token);
+    const validMs = (permission?.expiresAt ?? Infinity) - Date.now();
+    if (!permission || validMs <= 0) this.close(CLOSE.unauthenticated, 'unauthorized');
+    // A page without the right `user` shares its saved copy with the next user of that browser.
+    else if (permission.user !== undefined && permission.user !== user)
+      this.close(CLOSE.otherUser, 'not the user that authorize returned');
+    if (this.isClosed) return this.#reception.onGone();
+    this.stage = 'admitted';
+    this.user = permission?.user;
+    if (this.user !== undefined) this.owner = `user ${this.user}`;
+    const expire = () => this.close(CLOSE.expired, 'permission expired');
+    this.#timer = setTimeout(expire, Math.min(validMs, MAX_TIMER_MS));
+    this.#reception.onAdmitted(cluster);
+  }
+
+  async #authorize(token: string | undefined): Promise<Permission | undefined> {
+    const { authorize, onError } = this.#reception;
+    try {
+      const verdict = await within(AUTHORIZE_MS, authorize({ ...this.#client, token }));
+      if (verdict === TIMED_OUT)
+        throw new Error(`authorize() timed out after ${formatDuration(AUTHORIZE_MS)}`);
+      return readPermission(verdict);
+    } catch (error) {
+      // A denial would ask every user to sign in whenever the login server is down.
+      this.close(CLOSE.unavailable, 'authorization unavailable');
+      onError(error);
+      return undefined;
+    }
+  }
+}
+
+const TICKET_MS = 10_000;
+/** A page waits 10 s for its greeting. */
+const AUTHORIZE_MS = 8000;
+const RATE_WINDOW_MS = 5000;
+/** Per window. That is about what one Durable Object is designed to handle. */
+const MAX_VISITOR_MESSAGES = 5000;

@@ -1,0 +1,296 @@
+import {
+  combine,
+  DoyenError,
+  type DoyenNode,
+  type JoinOptions,
+  join,
+  type MeshNode,
+  type Transport,
+} from '@doyen/core';
+import {
+  ANYTHING,
+  checkRequired,
+  checkSecret,
+  FUNCTION,
+  isBrowser,
+  isWebSocketUrl,
+  OBJECT,
+  openAsRoom,
+  openPresence,
+  type Presence,
+  type Rules,
+  roomDouble,
+  roomServer,
+  SIGNAL,
+  shortHash,
+  whenCopiesLoaded,
+  withResolvers,
+} from '@doyen/core/internal';
+import {
+  type Actions,
+  type Replicated,
+  type ReplicatedOptions,
+  replicated,
+} from '@doyen/core/replicated';
+import { broadcastChannel } from '@doyen/core/transport';
+import type { WebRtcOptions } from '@doyen/webrtc';
+import { checkOptions, WebRtcTransport } from '@doyen/webrtc/internal';
+
+/** Options for `joinRoom()`: its own, and those of `join()`, `webrtc()` and `replicated()`. */
+export interface RoomOptions<State, A extends Actions<State>, P = object>
+  extends Omit<JoinOptions, 'transport'>,
+    Partial<WebRtcOptions>,
+    ReplicatedOptions<State, A> {
+  /** A JSON object or array, used if the room has no state yet. */
+  readonly initial: State;
+  /**
+   * This page's first presence, such as `{ name, cursor: null }`, which also gives it its type: a JSON object
+   * of up to 8 KiB. Without it, the page sees the others' presence, and has none until it calls `update()`.
+   */
+  readonly presence?: P;
+  /**
+   * The URL of a Worker that serves `durableRoom()`, such as `wss://rooms.example`. Its Durable Object runs
+   * the actions, saves the state before it confirms a call, and relays for browsers without WebRTC. It receives the `token`, and sees the
+   * state, but not the `secret`. With `signaling` as well, devices carry on together while it is down.
+   */
+  readonly server?: string;
+  /**
+   * Receives the room's transport and returns the one to use, for example to `combine()` it with
+   * another. Pass the room's `secret` to every transport that you add.
+   */
+  readonly wrapTransport?: (transport: Transport) => Transport;
+  /**
+   * Called with the room's `progress`, from 0 to 1, whenever that changes until the room is ready.
+   * The last call has 1. A small state arrives in one piece, so that call can be the only one.
+   */
+  readonly onProgress?: (progress: number) => void;
+  /**
+   * For hot reloading: the room that the old code opened. If it is still open and has the same
+   * `cluster`, `secret`, `user` and `server`, it is returned with the new `actions`, `overwrite`, `version` and `migrate`.
+   * Otherwise it leaves. `useRoom()` passes this for you.
+   */
+  readonly previous?: { readonly node: DoyenNode };
+}
+
+/** A `replicated()` state with a node of its own, returned by {@link joinRoom}. */
+export interface Room<State, A = unknown, P = object> extends Replicated<State, A> {
+  /** Who is here and what they are doing. Its changes do not notify the state's subscribers. */
+  readonly presence: Presence<P>;
+  /** Has the room's members, leadership, channels and faults. Call `node.leave()` to leave. */
+  readonly node: MeshNode;
+  /** Deletes what this device has saved of the room, and leaves. Other devices keep their copies. */
+  forget(): Promise<void>;
+}
+
+/**
+ * Joins a room and waits until it has a state to show. This is `join()` with
+ * `combine(broadcastChannel(), webrtc())`, followed by `replicated()` with the name `room`.
+ *
+ * Each device saves the state, so the room outlives its host and its pages. It stays available in a
+ * network partition, and replays one side's calls afterward. A replay that conflicts or throws is
+ * rejected, so listen for `rollback`. With a `server`, a call that resolves while `status` is `connected` is final,
+ * and `{ final: true }` allows no other result.
+ *
+ * Tabs of one browser are linked by a BroadcastChannel alone, and keep no WebRTC connections to each other.
+ * Pages with different `user`s share no saved copies, and meet only over the network, even in one browser.
+ * At logout, call `forgetAll()`.
+ *
+ * Outside browsers there is no `broadcastChannel()`, and the state is saved only in a `store`. Without one, it logs
+ * a warning unless `persist` is `false`.
+ *
+ * @param options - See {@link RoomOptions}. `cluster`, `initial` and `actions` are required, and
+ * `signaling`, `server` or both.
+ * @returns The room, once it is ready or this device's saved copy has been read. That copy can be stale, so
+ * await `ready()` before you act on `value`. A page that finds nobody continues from its copy, or
+ * from `initial` unless it has a `server`. There is no timeout: pass `signal` to give up, or to leave later.
+ * @throws TypeError or RangeError for an invalid option, or the reason of `signal`.
+ * @throws `DoyenError` as from `join()`, `replicated()` and `ready()`, such as `unsupported`,
+ * `room-full`, `duplicate-id` or `migration-failed`. A rejected call leaves no new node open. If it has
+ * already resolved with a copy, `ready()` rejects instead, and the error is logged.
+ * @throws `DoyenError` `access-denied` if the `server` refuses the token, the `user` or the origin. A page that
+ * has a copy instead continues offline, and emits that code as a fault until it is admitted.
+ * @example
+ * const room = await joinRoom({
+ *   cluster: 'counter',
+ *   signaling: 'wss://signal.example/v1',
+ *   initial: { count: 0 },
+ *   actions: { add: (draft) => ++draft.count },
+ *   overwrite: ['add'], // a counter is right whatever others have added
+ * });
+ * room.subscribe(() => render(room.preview.count));
+ * await room.actions.add();
+ */
+export async function joinRoom<
+  State extends object,
+  A extends Actions<State>,
+  P extends object = object,
+>(options: RoomOptions<State, A, P>): Promise<Room<State, A, P>> {
+  checkRequired(RULES, options, ['initial', 'actions'], 'joinRoom()');
+  if (options.signaling === undefined && options.server === undefined)
+    throw new TypeError(NO_SERVER);
+  if ('secret' in options) checkSecret(options.secret, 'joinRoom()');
+  const { cluster, secret, user, server, initial, previous, signal } = options;
+  const identity = JSON.stringify([cluster, secret, user, server]);
+  const kept = previous && OPEN_ROOMS.get(previous.node);
+  const isKept = kept?.identity === identity && !['left', 'failed'].includes(kept.node.state);
+  // Wait, because the new node may have the same id.
+  if (previous && !isKept) await previous.node.leave();
+  const denial = withResolvers<string>();
+  const node = isKept ? kept.node : await joinCluster(options, denial.resolve);
+  try {
+    const state = replicated(node, 'room', initial, pick(options, STATE_RULES));
+    const knownUser = whenCopiesLoaded(state).then(() => state.user);
+    const presence = openPresence(node, options.presence, knownUser);
+    await whenShown(state, denial.promise, options);
+    if (isKept) return state as Room<State, A, P>;
+    const canSave = isBrowser() || options.store;
+    if (!canSave && options.persist !== false && !roomDouble.current) console.warn(NOT_SAVED);
+    OPEN_ROOMS.set(node, { node, identity });
+    const forget = state.forget.bind(state);
+    return Object.assign(state, {
+      node,
+      presence,
+      forget: () => forget().finally(() => node.leave()),
+    });
+  } catch (error) {
+    if (!isKept) await node.leave();
+    signal?.throwIfAborted();
+    throw error;
+  }
+}
+
+/** Waits until the state is ready, or shows a saved copy (R36). Without either, a denial ends the wait (D3e). */
+async function whenShown(
+  state: Pick<Replicated<unknown>, 'progress' | 'ready' | 'subscribe'>,
+  denial: Promise<string>,
+  options: Pick<AnyOptions, 'secret' | 'server' | 'signal' | 'onProgress'>,
+): Promise<void> {
+  const { secret, server, signal, onProgress } = options;
+  signal?.throwIfAborted();
+  const hasCopy = openAsRoom(state, {
+    isPublic: secret === undefined,
+    hasServer: server !== undefined,
+    isFake: roomDouble.current !== null,
+  });
+  const shown = withResolvers<void>();
+  let reported = state.progress;
+  const unsubscribe = state.subscribe(() => {
+    if (hasCopy()) shown.resolve();
+    if (state.progress === reported) return;
+    reported = state.progress;
+    onProgress?.(reported);
+  });
+  const ready = state.ready(signal && { signal }).finally(unsubscribe);
+  // The server can answer sooner than the disk, and a signed-out user must still get their copy.
+  const denied = Promise.all([denial, whenCopiesLoaded(state)]).then(([message]) => {
+    if (!hasCopy()) throw new DoyenError('access-denied', `joinRoom(): ${message}`);
+  });
+  await Promise.race([ready, shown.promise, denied]);
+  // It is too late to reject, and a page that only renders would show its copy forever without a hint.
+  ready.catch((error) => {
+    if (!signal?.aborted && error.code !== 'left') console.warn(NOT_JOINED, error);
+  });
+}
+
+function joinCluster<State, A extends Actions<State>>(
+  options: RoomOptions<State, A>,
+  onDenied: (message: string) => void,
+) {
+  const { server, signaling, user } = options;
+  const network = pick(options, WEBRTC_RULES);
+  const direct =
+    signaling === undefined ? null : new WebRtcTransport(checkOptions({ ...network, signaling }));
+  const access = {
+    onAdmitted: () => direct?.admit(),
+    onDenied(message: string) {
+      onDenied(message);
+      direct?.deny();
+    },
+  };
+  const double = roomDouble.current;
+  const transport =
+    double?.transport(options.secret) ??
+    combine(
+      // A process has no other tabs, and `broadcastChannel()` would advise it to use HTTPS to get Web Locks.
+      ...(isBrowser() ? [tabsOf(user)] : []),
+      // Before WebRTC, so that the object counts as the room's first member (R24a).
+      ...(server === undefined ? [] : [roomServer({ ...network, ...access, server, user })]),
+      ...(direct ? [direct] : []),
+    );
+  const joinOptions = {
+    ...pick(options, JOIN_RULES),
+    transport: options.wrapTransport ? options.wrapTransport(transport) : transport,
+  };
+  return double ? double.join(joinOptions) : join(joinOptions);
+}
+
+/**
+ * No server checks a link between tabs, so a tab that one user has left open would relay for the next,
+ * even if their token is refused (R27b). The hash fits any user into the characters that a name allows.
+ */
+function tabsOf(user: string | undefined): Transport {
+  return broadcastChannel(
+    user === undefined ? {} : { name: `doyen.${shortHash(JSON.stringify(user))}` },
+  );
+}
+
+const NO_SERVER =
+  "joinRoom(): pass signaling ('wss://signal.example/v1'), server (the URL of a durableRoom() Worker), or both.";
+const NOT_JOINED = '[doyen] joinRoom(): the saved copy is shown, but joining has failed.';
+const NOT_SAVED =
+  '[doyen] joinRoom(): the state is not saved in this process, because it has no IndexedDB. Pass an id and a store such as fileStore(), or persist: false to keep it in memory only.';
+
+function pick<Options, Name extends keyof Options>(options: Options, names: Record<Name, unknown>) {
+  const entries = Object.entries(options as object).filter(([name]) => Object.hasOwn(names, name));
+  return Object.fromEntries(entries) as Pick<Options, Name>;
+}
+
+type AnyOptions = RoomOptions<unknown, Actions<unknown>>;
+
+const OPEN_ROOMS = new WeakMap<DoyenNode, { node: MeshNode; identity: string }>();
+
+// The function that receives an option checks its value. The types keep these lists complete.
+const JOIN_RULES: Rules<Omit<JoinOptions, 'transport'>> = {
+  cluster: ANYTHING,
+  election: ANYTHING,
+  detection: ANYTHING,
+  id: ANYTHING,
+  startedAt: ANYTHING,
+  meta: ANYTHING,
+  minEpoch: ANYTHING,
+  store: ANYTHING,
+  joinGraceMs: ANYTHING,
+  candidate: ANYTHING,
+  preferVisible: ANYTHING,
+  signal: SIGNAL,
+  debug: ANYTHING,
+};
+const WEBRTC_RULES: Rules<WebRtcOptions> = {
+  signaling: ANYTHING,
+  secret: ANYTHING,
+  token: FUNCTION,
+  iceServers: ANYTHING,
+  iceTransportPolicy: ANYTHING,
+  maxLinks: ANYTHING,
+  rtc: ANYTHING,
+  WebSocket: FUNCTION,
+};
+const STATE_RULES: Rules<ReplicatedOptions<unknown, Actions<unknown>>> = {
+  actions: OBJECT,
+  overwrite: ANYTHING,
+  version: ANYTHING,
+  migrate: ANYTHING,
+  user: ANYTHING,
+  persist: ANYTHING,
+};
+const RULES: Rules<AnyOptions> = {
+  ...JOIN_RULES,
+  ...WEBRTC_RULES,
+  ...STATE_RULES,
+  initial: { expected: 'an object or an array', isMet: (value) => Object(value) === value },
+  server: { type: 'string', expected: 'a ws: or wss: URL', isMet: isWebSocketUrl },
+  presence: OBJECT,
+  wrapTransport: FUNCTION,
+  onProgress: FUNCTION,
+  previous: { expected: 'a room', isMet: (value) => Object(value).node !== undefined },
+};

@@ -1,0 +1,31 @@
+import { joinRoom } from '../../../src/index.ts';
+
+const open = (cluster: string) =>
+  joinRoom({
+    cluster,
+    signaling: `ws://${location.host}/v1`,
+    initial: [] as string[],
+    actions: { add: (list, item: string) => list.push(item) },
+  });
+
+let room: Awaited<ReturnType<typeof open>>;
+
+const page = {
+  /** Returns what the page can render first. */
+  async join(cluster: string) {
+    room = await open(cluster);
+    return { preview: room.preview, status: room.status };
+  },
+  add: (item: string) => room.actions.add(item),
+  /** Returns how many calls are pending. */
+  click(item: string): number {
+    // It rejects with `left` when the page closes.
+    room.actions.add(item).catch(() => undefined);
+    return room.pending;
+  },
+  value: () => room.value,
+};
+
+export type WaitingPage = typeof page;
+
+Object.assign(globalThis, { page });

@@ -1,0 +1,111 @@
+// Runs the guide's Worker on workerd, and its page in this process.
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { roomIdOf } from '@doyen/room/cloudflare';
+import { transform } from 'esbuild';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { WebSocket } from 'ws';
+import { startWorkerd } from '../../../../scripts/workerd.mjs';
+import { root } from '../../../../scripts/workspace.mjs';
+import { readSnippet } from '../../../../test-support/snippet.mjs';
+import { createSecret, joinRoom } from '../../src/index.ts';
+
+const GUIDE = 'docs/guide/edge-workers.md';
+const CINEMA = readSnippet(GUIDE, '// cinema.ts');
+const WORKER = readSnippet(GUIDE, '// worker.ts');
+const ROOM_CLASS = /^export class Room.*^\}\)\) \{\}$/ms;
+
+/** Serves a Worker with the binding in the guide's `wrangler.jsonc`. */
+async function serve(worker: string, vars: Record<string, string> = {}) {
+  const guide = readFileSync(path.join(root, GUIDE), 'utf8');
+  const config = JSON.parse(String(/\/\/ wrangler.jsonc(.*?)```/s.exec(guide)?.[1]));
+  const [{ name, class_name }] = config.durable_objects.bindings;
+  const folder = mkdtempSync(path.join(tmpdir(), 'doyen-guide-'));
+  const cinema = path.join(folder, 'cinema.ts');
+  writeFileSync(cinema, CINEMA);
+  const contents = worker.replace("'./cinema.ts'", JSON.stringify(cinema));
+  const source = { stdin: { contents, loader: 'ts', resolveDir: import.meta.dirname } } as const;
+  const workerd = await startWorkerd({ folder, source, objects: { [name]: class_name }, vars });
+  onTestFinished(async () => {
+    await workerd.kill();
+    rmSync(folder, { recursive: true });
+  });
+  return { port: workerd.port, kill: () => workerd.kill() };
+}
+
+/** Runs the code block that contains `marker` as a page at `origin`, whose sockets lead to `port`. */
+async function open(
+  marker: string,
+  { port, origin }: { port: number; origin: string },
+  globals: object,
+) {
+  class PageSocket extends WebSocket {
+    constructor(url: string) {
+      super(`ws://127.0.0.1:${port}${new URL(url).pathname}`, { origin });
+    }
+  }
+  const join: typeof joinRoom = (options) =>
+    joinRoom({ ...options, WebSocket: PageSocket, persist: false });
+  const scope = { ...globals, joinRoom: join };
+  const page = (CINEMA + readSnippet(GUIDE, marker)).replace(/^import .*|^export /gm, '');
+  const { code } = await transform(page, { loader: 'ts' });
+  const run = new Function(
+    ...Object.keys(scope),
+    `return (async () => { ${code}; return Object.assign(room, typeof buy === 'function' && { buy }); })()`,
+  );
+  const room = await run(...Object.values(scope));
+  onTestFinished(() => room.node.leave());
+  return room;
+}
+
+test("D4: the guide's private room needs no login server", async () => {
+  const site = { ...(await serve(WORKER)), origin: 'http://localhost:5173' };
+  const notify = vi.fn();
+  const visit = (secret: string) =>
+    open('secretFromUrl()', site, { notify, secretFromUrl: () => secret });
+  const link = createSecret();
+  const first = await visit(link);
+  await first.buy('A1');
+  expect(notify.mock.calls).toEqual([['A1 is yours.']]);
+  await first.node.leave();
+  await (await visit(link)).buy('A1');
+  expect(notify).toHaveBeenLastCalledWith('Seat taken');
+  expect((await visit(createSecret())).value).toEqual({ sold: {} });
+});
+
+test("D26: the guide's cinema sells nothing while its server is down", async () => {
+  const { port, kill } = await serve(WORKER);
+  const notify = vi.fn();
+  const site = { port, origin: 'http://localhost:5173' };
+  const room = await open('secretFromUrl()', site, { notify, secretFromUrl: createSecret });
+  await room.buy('A1');
+  await kill();
+  await room.buy('A2');
+  expect(notify).toHaveBeenLastCalledWith(expect.stringContaining('offline'));
+  expect([room.status, Object.keys(room.preview.sold)]).toEqual(['provisional', ['A1']]);
+});
+
+test("D3c: the guide's login names the buyer, and asks the app about the room", async () => {
+  const rooms: Record<string, string> = { ann: 'cinema', eve: 'opera' };
+  const app = createServer(({ url, headers }, response) => {
+    const user = String(headers.authorization).replace('Bearer token-', '');
+    const isAllowed = url === `/session?room=${roomIdOf(rooms[user] ?? '')}`;
+    response.writeHead(isAllowed ? 200 : 403).end(JSON.stringify({ user }));
+  });
+  await once(app.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void app.close());
+  const origin = `http://127.0.0.1:${(app.address() as AddressInfo).port}`;
+  const worker = WORKER.replace(ROOM_CLASS, () =>
+    String(ROOM_CLASS.exec(readSnippet(GUIDE, '/session'))),
+  );
+  const site = { ...(await serve(worker, { APP: origin })), origin };
+  const visit = (user: string) => open('getToken', site, { user, getToken: () => `token-${user}` });
+  const ann = await visit('ann');
+  await ann.actions.buy('A1');
+  expect([ann.status, ann.value]).toEqual(['connected', { sold: { A1: 'ann' } }]);
+  await expect(visit('eve')).rejects.toMatchObject({ code: 'access-denied' });
+});
