@@ -19,7 +19,7 @@ export { RateLimiter } from './base/rate-limiter.ts';
 export { redactUrls } from './base/redact.ts';
 export * from './base/validation.ts';
 export { roomDouble } from './engines/mesh/room-double.ts';
-export { hasTabs } from './engines/tabs/join.ts';
+export { hasTabs } from './engines/tabs/test-double.ts';
 export { openPresence, type Presence, type PresenceEntry } from './features/presence/presence.ts';
 export { openAsRoom, whenCopiesLoaded } from './features/replicated/open-as-room.ts';
 export { shortHash } from './features/replicated/value/hash.ts';

@@ -19,14 +19,7 @@ import type { Browser } from './browser.ts';
 import { TabsEngine } from './engine.ts';
 import { DEFAULT_HANG_TIMEOUT_MS, HANG_TIMEOUT, type JoinTabsOptions } from './options.ts';
 import { systemBrowser } from './system-browser.ts';
-
-/** Set by `fakeTabs()`. */
-export const testDouble: { join: typeof join | null } = { join: null };
-
-/** Whether `join()` has tabs to join: a browser's, or those of `fakeTabs()`. */
-export function hasTabs(): boolean {
-  return Boolean(testDouble.join) || isBrowser();
-}
+import { testDouble } from './test-double.ts';
 
 /**
  * Joins the same-origin tabs, frames and workers of this browser. One of them is elected, and leads

@@ -1,5 +1,5 @@
-import { hasTabs, testDouble } from '../../engines/tabs/join.ts';
 import type { JoinTabsOptions } from '../../engines/tabs/options.ts';
+import { hasTabs, testDouble } from '../../engines/tabs/test-double.ts';
 import type { DoyenNode } from '../../node/node.ts';
 import { openChannel } from '../../platform/denied-storage.ts';
 import { joinCurrentTabs } from './site-data.ts';

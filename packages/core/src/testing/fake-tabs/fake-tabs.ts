@@ -1,6 +1,6 @@
 import { checkValue, FUNCTION, formatValue } from '../../base/validation.ts';
 import { roomDouble } from '../../engines/mesh/room-double.ts';
-import { testDouble } from '../../engines/tabs/join.ts';
+import { testDouble } from '../../engines/tabs/test-double.ts';
 import type { Definition } from '../../features/shared/definition.ts';
 import { registry } from '../../features/shared/registry.ts';
 import type { Resource } from '../../features/shared/resource.ts';
