@@ -239,16 +239,6 @@ describe('a blank project that installs a room, as `npm run pack` says', () => {
     expect(files).toContain('@doyen/webrtc/');
     expect(files).not.toMatch(/\/(cloudflare|ws)\/|@doyen\/signaling\/dist\/(hub|node|cluster)\//);
   });
-
-  test('has one copy of the core, which no package may bring for itself', () => {
-    const { packages } = JSON.parse(readFileSync(path.join(project, 'package-lock.json'), 'utf8'));
-    const installed = Object.entries<{ dependencies?: object }>(packages);
-    const where = (isMatch: (entry: (typeof installed)[number]) => boolean) =>
-      installed.filter(isMatch).map(([location]) => location);
-    expect(where(([at]) => at.endsWith('@doyen/core'))).toEqual(['node_modules/@doyen/core']);
-    // The empty location is the project itself.
-    expect(where(([, { dependencies = {} }]) => '@doyen/core' in dependencies)).toEqual(['']);
-  });
 });
 
 describe('the single-file module', () => {

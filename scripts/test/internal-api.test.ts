@@ -34,7 +34,7 @@ test('sibling packages accept only the caret range of their own version of the c
   const manifests = files
     .filter((file) => /^packages\/(?!core\/)[^/]+\/package\.json$/.test(file))
     .map((file) => JSON.parse(read(file)));
-  expect(manifests).toHaveLength(4);
+  expect(manifests).toHaveLength(5);
   for (const { peerDependencies, dependencies = {} } of manifests) {
     expect(peerDependencies['@doyen/core']).toBe('workspace:^');
     // No report covers what siblings share with each other, so those versions are exact.
