@@ -1,5 +1,6 @@
 import { DoyenError } from '../base/error.ts';
 import type { Journal } from '../base/journal.ts';
+import { Backoff } from '../platform/backoff.ts';
 import { withJournals } from './checked-journal.ts';
 import { FileJournal } from './file-journal.ts';
 import {
@@ -59,9 +60,9 @@ export function fileStore(path: string): Required<Store> {
  */
 export class FileMedium implements Medium {
   readonly #place: FilePlace;
-  readonly #pause: (attempt: number) => Promise<void>;
+  readonly #pause: (ms: number) => Promise<void>;
 
-  constructor(place: FilePlace, pause = pauseOf) {
+  constructor(place: FilePlace, pause = sleep) {
     this.#place = place;
     this.#pause = pause;
   }
@@ -78,10 +79,12 @@ export class FileMedium implements Medium {
   }
 
   async replace(_key: string, next: Uint8Array, previous: Uint8Array | null): Promise<boolean> {
+    // Without jitter, competing writers could livelock.
+    const backoff = new Backoff({ baseMs: 2, maxMs: MAX_PAUSE_MS });
     for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt += 1) {
       const outcome = await this.#attempt(next, previous);
       if (outcome !== 'contended') return outcome === 'replaced';
-      await this.#pause(attempt);
+      await this.#pause(backoff.nextDelayMs());
     }
     throw new Error(`gave up after ${MAX_ATTEMPTS} attempts because of concurrent writers`);
   }
@@ -171,10 +174,8 @@ function randomName(): string {
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
-/** Waits with exponential backoff and jitter, so that competing writers do not livelock. */
-function pauseOf(attempt: number): Promise<void> {
-  const delayMs = Math.random() * Math.min(2 ** attempt, MAX_PAUSE_MS);
-  return new Promise((resolve) => setTimeout(resolve, delayMs));
+function sleep(ms: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
 async function noFiles(): Promise<never> {
