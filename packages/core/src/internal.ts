@@ -18,6 +18,12 @@ export { type Deferred, withResolvers } from './base/promise.ts';
 export { RateLimiter } from './base/rate-limiter.ts';
 export { redactUrls } from './base/redact.ts';
 export * from './base/validation.ts';
+export {
+  CONNECT_STEP_MS,
+  DEFAULT_HEARTBEAT_MS,
+  DEFAULT_JOIN_GRACE_MS,
+  LINGER_MS,
+} from './base/waits.ts';
 export { roomDouble } from './engines/mesh/room-double.ts';
 export { hasTabs } from './engines/tabs/test-double.ts';
 export { openPresence, type Presence, type PresenceEntry } from './features/presence/presence.ts';

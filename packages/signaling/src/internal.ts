@@ -18,4 +18,4 @@ export {
 } from './client/events.ts';
 export type { SocketEvent, WebSocketConstructor, WebSocketLike } from './client/socket.ts';
 export type { ErrorCode, LeftReason, PeerInfo } from './protocol/protocol.ts';
-export { isIceServers } from './protocol/protocol.ts';
+export { isIceServers, MIN_RENEWAL_INTERVAL_MS } from './protocol/protocol.ts';

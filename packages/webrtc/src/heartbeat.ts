@@ -1,3 +1,4 @@
+import { DEFAULT_HEARTBEAT_MS } from '@doyen/core/internal';
 import { Deadlines } from './deadlines.ts';
 
 /** One-byte frames that a link handles itself. No message frame starts with these bytes. */
@@ -81,6 +82,6 @@ export class Heartbeat {
 /** A timer for each link would wake the page about once per link and second, only to find it alive. */
 const deadlines = new Deadlines();
 
-/** Longer than the core's default heartbeat interval, so most links never need a ping. */
-const IDLE_MS = 1_500;
+/** Most links never need a ping, because the core's heartbeats come sooner. */
+const IDLE_MS = 1.5 * DEFAULT_HEARTBEAT_MS;
 const PONG_TIMEOUT_MS = 1_000;

@@ -1,6 +1,10 @@
 import { Alarm, Backoff, isLoopback } from '@doyen/core/internal';
 import type { IceServer } from '@doyen/signaling';
-import { isIceServers, type SignalingClient } from '@doyen/signaling/internal';
+import {
+  isIceServers,
+  MIN_RENEWAL_INTERVAL_MS,
+  type SignalingClient,
+} from '@doyen/signaling/internal';
 import type { Faults } from './faults.ts';
 import { type CheckedOptions, hasTurnServer } from './options.ts';
 
@@ -142,8 +146,7 @@ const WAIT_MS = 2_000;
 const FIRST_RETRY_MS = 500;
 /** Credentials are reused this long, or each newcomer would cost one request per member. */
 const FRESH_MS = 5 * 60_000;
-/** The server accepts one renewal every 4 s (S32). */
-const MIN_AGE_MS = 5_000;
+const MIN_AGE_MS = MIN_RENEWAL_INTERVAL_MS + 1_000;
 
 const SERVER_FAILED =
   "The signaling server could not issue STUN or TURN servers, so peers on other networks may be unreachable; retrying. Check the server's log, and that the token is still valid.";

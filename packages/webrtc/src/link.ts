@@ -1,5 +1,5 @@
 import type { Lane, LinkDownReason, SendResult } from '@doyen/core';
-import { Alarm } from '@doyen/core/internal';
+import { Alarm, CONNECT_STEP_MS } from '@doyen/core/internal';
 import { type FrameChannel, Lanes, Reassembler } from '@doyen/core/transport';
 import type { IceServer } from '@doyen/signaling';
 import SimplePeer, { type PeerSignal } from '../simple-peer/index.js';
@@ -217,7 +217,7 @@ export class Link {
     if (this.#state !== 'connecting') return;
     this.progressedAtMs = performance.now();
     this.#timeout.cancel();
-    this.#timeout = new Alarm(() => this.#fail(), STEP_TIMEOUT_MS);
+    this.#timeout = new Alarm(() => this.#fail(), CONNECT_STEP_MS);
   }
 
   /**
@@ -340,9 +340,6 @@ function attempt(act: () => void): boolean {
     return false;
   }
 }
-
-/** Long enough for TURN over TCP on a slow network, even with a hidden tab's throttled timers. */
-const STEP_TIMEOUT_MS = 10_000;
 
 /**
  * A peer that has missed an offer calls for it. One that stays silent is busy or asleep, and each

@@ -6,7 +6,7 @@ import {
   type TransportHandler,
   type TransportStartOptions,
 } from '@doyen/core';
-import { declareSecret, siblingsOf, watchPage } from '@doyen/core/internal';
+import { declareSecret, LINGER_MS, siblingsOf, watchPage } from '@doyen/core/internal';
 import { Links } from './links.ts';
 import { type CheckedOptions, checkOptions, type WebRtcOptions } from './options.ts';
 import { PrivateRoom } from './private-room.ts';
@@ -158,6 +158,3 @@ function checkPlatform(options: CheckedOptions): void {
 
 /** A phone that was locked this long may need new links, and its socket may have died without an event. */
 const LONG_ABSENCE_MS = 10_000;
-
-/** How long close() waits for final messages to arrive: half of the time that a leaving node waits. */
-const LINGER_MS = 500;

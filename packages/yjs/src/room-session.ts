@@ -7,7 +7,7 @@ import type { ProviderOptions } from './common/options.ts';
 import type { ServerState, Status } from './common/status.ts';
 import type { Session } from './membership/membership.ts';
 import { Handover } from './peers/handover.ts';
-import { Presence } from './peers/presence.ts';
+import { Presence, TICK_MS } from './peers/presence.ts';
 import { type ChangeCounts, Replica } from './peers/replica.ts';
 import { Room, type RoomListener } from './peers/room.ts';
 import type { Endpoint } from './upstream/endpoint.ts';
@@ -321,7 +321,5 @@ export class RoomSession implements Session {
   }
 }
 
-/** Allows several checks within the 30 s lifetime of an awareness state. */
-const TICK_MS = 5_000;
 /** Gives a new leader time to open the room before reporting `leader-absent`. */
 const ABSENT_TICKS = 2;

@@ -1,6 +1,7 @@
 import { DoyenError } from '../base/error.ts';
 import { checkToken, type FencingToken } from '../base/token.ts';
 import { checkRequired, NAME, type Rules, withMethods } from '../base/validation.ts';
+import { MAX_STORE_MS } from '../store/record.ts';
 import type { Store } from '../store/store.ts';
 import type { FunctionFence } from './fence.ts';
 import { checkEffect, type FenceOptions, raiseMark, storedMark } from './mark.ts';
@@ -128,8 +129,6 @@ function tryParse(text: string): unknown {
     return undefined;
   }
 }
-
-const MAX_STORE_MS = 10_000;
 
 const RULES: Rules<StoreFenceOptions> = {
   cluster: NAME,

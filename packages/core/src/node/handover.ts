@@ -1,5 +1,6 @@
 import type { Member } from '../base/member.ts';
 import type { HandoverReason } from '../base/reasons.ts';
+import { TRANSFER_MS } from '../base/waits.ts';
 import type { Engine, EngineEvent } from './engine.ts';
 import type { Proposal } from './feature.ts';
 import type { Features } from './features.ts';
@@ -242,8 +243,8 @@ class Attempts {
   }
 }
 
-/** As long as a transfer takes to time out, so that the second target is tried without a pause. */
-const BACKOFF_MS = 5000;
+/** After a transfer has timed out, the second target is tried without a pause. */
+const BACKOFF_MS = TRANSFER_MS;
 const MAX_BACKOFF_MS = 600_000;
 const RECHECK_MS = 5000;
 const VETO_REPORT_MS = 3000;

@@ -20,3 +20,6 @@ export function isSameRecord(stored: unknown, expected: Uint8Array | null): bool
  * because some file systems leave an empty file after a power failure.
  */
 export const MAX_RECORD_BYTES = 64 * 1024;
+
+/** Timeout for one read or write. Long enough for a sleeping disk to spin up. */
+export const MAX_STORE_MS = 10_000;

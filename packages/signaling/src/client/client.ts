@@ -4,6 +4,7 @@ import {
   HELLO_PARAMETER,
   type IceGrant,
   type IceServer,
+  MAX_AUTH_DELAY_MS,
   MAX_DATA_BYTES,
   MAX_OUTAGE_RETRY_MS,
   MAX_TOKEN_LENGTH,
@@ -34,8 +35,7 @@ const HURRIED_CONNECT_TIMEOUT_MS = 3_000;
 const HURRIED_ATTEMPTS = 4;
 // After an `online` event, a socket from the previous network is probably dead.
 const ONLINE_PROBE_TIMEOUT_MS = 1_000;
-// Longer than the 25 s by which a server may delay a rejection.
-const READY_TIMEOUT_MS = 30_000;
+const READY_TIMEOUT_MS = MAX_AUTH_DELAY_MS + 5_000;
 // A socket that stays silent this long after a ping is dead, even if it still looks open.
 const PONG_TIMEOUT_MS = 10_000;
 // Connecting is not enough to reset the backoff: an overloaded server may drop the client right

@@ -1,6 +1,7 @@
 import type { Origins } from '@doyen/core/internal';
 import {
   type AuthorizeRequest,
+  DEFAULT_JOIN_GRACE_MS,
   FUNCTION,
   formatDuration,
   OBJECT,
@@ -190,7 +191,7 @@ export function report({ onError }: AccessOptions, error: unknown, where: ErrorS
   else console.error(`doyen-signaling: ${where} failed:`, error);
 }
 
-/** A node that has not met the others within 3 s elects itself, so a join cannot wait that long. */
-const JOIN_WAIT_MS = 1_500;
+/** A node that has not met the others within its grace period elects itself. */
+const JOIN_WAIT_MS = DEFAULT_JOIN_GRACE_MS / 2;
 /** Nothing waits for a renewal, so even a slow provider eventually gets through. */
 const RENEWAL_WAIT_MS = 8_000;

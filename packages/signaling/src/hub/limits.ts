@@ -1,4 +1,5 @@
 import { formatValue } from '@doyen/core/internal';
+import { MAX_AUTH_DELAY_MS } from '../protocol/protocol.ts';
 
 /**
  * The resource limits of a server. Numbers in parentheses are the close codes for exceeding them.
@@ -73,7 +74,7 @@ export const DEFAULT_LIMITS: SignalingLimits = Object.freeze({
   maxPendingHello: 1_000,
   maxBufferedBytes: 256 * 1024,
   authDelayMs: 100,
-  maxAuthDelayMs: 25_000,
+  maxAuthDelayMs: MAX_AUTH_DELAY_MS,
 });
 
 const isLimit = (name: string): name is keyof SignalingLimits =>

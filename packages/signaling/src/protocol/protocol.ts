@@ -34,6 +34,9 @@ export const WARMUP_MS = MAX_OUTAGE_RETRY_MS + 500;
 /** The server refuses a `renew` that follows the socket's previous one sooner than this (S32). */
 export const MIN_RENEWAL_INTERVAL_MS = 4_000;
 
+/** The longest that a server delays a rejection, unless it sets `maxAuthDelayMs`. */
+export const MAX_AUTH_DELAY_MS = 25_000;
+
 /** Close codes of the protocol. */
 export const CLOSE = Object.freeze({
   bye: 1000,

@@ -3,6 +3,7 @@ import {
   type Awareness,
   applyAwarenessUpdate,
   encodeAwarenessUpdate,
+  outdatedTimeout,
   removeAwarenessStates,
 } from 'y-protocols/awareness';
 import type { ProviderFault } from '../common/fault.ts';
@@ -226,10 +227,12 @@ function clientsOf(update: Uint8Array): number[] {
 /** The clock of each document's local state when it last disconnected. */
 const lastClocks = new WeakMap<Awareness['doc'], number>();
 
-/** As in y-protocols, an owner renews its state halfway through the 30 s after which it expires. */
-const RENEW_MS = 15_000;
-/** One tick later, so that members do not all request a renewal that is about to happen anyway. */
-const OVERDUE_MS = RENEW_MS + 5_000;
+/** As in y-protocols, an owner renews its state halfway through its lifetime. */
+const RENEW_MS = outdatedTimeout / 2;
+/** Allows several checks before a state expires. */
+export const TICK_MS = outdatedTimeout / 6;
+/** Any sooner, and members would all request a renewal that is about to happen anyway. */
+const OVERDUE_MS = RENEW_MS + TICK_MS;
 /** The maximum number of clients in one update. */
 const MAX_CLIENTS = 1_024;
 /** Well above the number of participants expected to leave during one outage. */

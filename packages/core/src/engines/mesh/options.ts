@@ -13,6 +13,11 @@ import {
   SIGNAL,
   withMethods,
 } from '../../base/validation.ts';
+import {
+  DEFAULT_HEARTBEAT_MS,
+  DEFAULT_JOIN_GRACE_MS,
+  DEFAULT_SUSPICION_MS,
+} from '../../base/waits.ts';
 import { plainMeta } from '../../node/meta.ts';
 import { checkPreferVisible } from '../../node/prefer-visible.ts';
 import type { Store } from '../../store/store.ts';
@@ -101,11 +106,11 @@ export const DEFAULTS: {
   readonly joinGraceMs: number;
 } = /* @__PURE__ */ Object.freeze({
   detection: /* @__PURE__ */ Object.freeze({
-    heartbeatIntervalMs: 1000,
-    suspicionMs: 20_000,
+    heartbeatIntervalMs: DEFAULT_HEARTBEAT_MS,
+    suspicionMs: DEFAULT_SUSPICION_MS,
     minLeaderSuspicionMs: 2000,
   }),
-  joinGraceMs: 3000,
+  joinGraceMs: DEFAULT_JOIN_GRACE_MS,
 });
 
 /** Options with every default filled in. */

@@ -2,7 +2,7 @@ import { DoyenError } from '../../base/error.ts';
 import { abortable, withResolvers } from '../../base/promise.ts';
 import { describeThrown } from '../../base/thrown.ts';
 import { retry } from '../../node/retry.ts';
-import { isSameRecord } from '../../store/record.ts';
+import { isSameRecord, MAX_STORE_MS } from '../../store/record.ts';
 import type { Store } from '../../store/store.ts';
 import type { Driver } from './driver.ts';
 
@@ -141,7 +141,5 @@ export class StoredRecord {
 
 const codeOf = (error: unknown) => (error instanceof DoyenError ? error.code : null);
 
-// Long enough for a sleeping disk to spin up.
-const MAX_STORE_MS = 10_000;
 // A supervisor typically kills a process 10 s after asking it to stop.
 const MAX_LAST_WRITE_MS = 5000;

@@ -2,6 +2,7 @@ import type { FaultCode } from '../../base/fault.ts';
 import type { SendResult } from '../../base/link.ts';
 import type { JobStatus, Member } from '../../base/member.ts';
 import type { ChangeReason, FailureCode, NodeState, TermEndReason } from '../../base/reasons.ts';
+import { COOLDOWN_MS, TRANSFER_MS } from '../../base/waits.ts';
 import type { Engine, EngineEvent, EngineListener, OutgoingMessage } from '../../node/engine.ts';
 import { EventQueue } from '../../node/event-queue.ts';
 import type { Topology } from '../../node/topology.ts';
@@ -162,7 +163,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener,
     this.#lock.release('resigned');
   }
 
-  /** Requeues for the lock after the cooldown. Returns the time at which that ends. */
+  /** Requeues for the lock after the cooldown for resigning or being fenced. Returns the time at which that ends. */
   #queueLater(): number {
     // Timers can fire slightly early, while this tab would still be ineligible.
     this.host.timer(() => this.#lock.queue(), COOLDOWN_MS + 50);
@@ -181,7 +182,7 @@ export class TabsEngine implements Engine, PresenceListener, LeaderLockListener,
       const cancel = this.host.timer(() => {
         to.post({ type: 'keep' });
         done(false);
-      }, HANDOVER_MS);
+      }, TRANSFER_MS);
       this.#handover = { to, done };
       to.post({ type: 'take' });
     });
@@ -496,12 +497,8 @@ function mayLead({ candidate, status }: Member): boolean {
 const QUIET_MS = 1000;
 /** The interval of heartbeats and pings, and the head start that each older tab gets to replace a hung leader. */
 const HEARTBEAT_MS = 500;
-/** How long a tab stays ineligible after resigning or being fenced. */
-const COOLDOWN_MS = 10_000;
 /** Browsers that compete for one fence stay within this many epochs of each other. */
 const CONTENDED_EPOCH_GAP = 16;
-/** The handover timeout, after which the leader resumes. */
-const HANDOVER_MS = 5000;
 /** Tabs answer in milliseconds, busy ones a little later, frozen ones not at all. */
 const ANSWER_MS = 1500;
 const RTT_INTERVAL_MS = 30_000;

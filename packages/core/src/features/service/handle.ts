@@ -1,6 +1,6 @@
 import type { DoyenError } from '../../base/error.ts';
 import type { DoyenNode } from '../../node/node.ts';
-import type { Scope, Target } from './client/call.ts';
+import { DEFAULT_CALL_TIMEOUT_MS, type Scope, type Target } from './client/call.ts';
 import { type Endpoint, endpointOf } from './endpoint.ts';
 import type { FailureKind, StatusMessage } from './protocol/messages.ts';
 import { unpackError } from './protocol/remote-error.ts';
@@ -39,7 +39,7 @@ export type ServiceStatus =
   | { readonly type: 'failed'; readonly kind: FailureKind; readonly error: unknown };
 
 /** Leaves another member time to open the service before a waiting call times out. */
-export const DEFAULT_OPEN_TIMEOUT_MS = 25_000;
+export const DEFAULT_OPEN_TIMEOUT_MS = DEFAULT_CALL_TIMEOUT_MS - 5000;
 
 /** One node's use of one service. Both `service()` and `shared()` are built on it. */
 export class ServiceHandle implements Route {

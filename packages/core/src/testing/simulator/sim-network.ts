@@ -1,3 +1,4 @@
+import { LINGER_MS } from '../../base/waits.ts';
 import type {
   Hint,
   Lane,
@@ -440,9 +441,6 @@ const NO_STATS: SimStats = {
   bytesReceived: 0,
   messagesLost: 0,
 };
-
-/** As long as `webrtc()` waits for its buffers to flush when it closes. */
-const LINGER_MS = 500;
 
 /** As many messages as a page could plausibly send before it notices that it is paused. */
 const MAX_OUTBOX_COUNT = 4_096;

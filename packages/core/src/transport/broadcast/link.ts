@@ -1,3 +1,4 @@
+import { DEFAULT_SUSPICION_MS } from '../../base/waits.ts';
 import type { PageChannel } from '../../platform/denied-storage.ts';
 import { randomKey } from '../../platform/random-key.ts';
 import type { Lane, SendResult, TransportHandler } from '../transport.ts';
@@ -245,7 +246,7 @@ const MAX_DIALS = 4;
 const DIAL_MS = 100;
 
 /** Long after a silent member has been evicted. */
-const LOST_MS = 60_000;
+const LOST_MS = 3 * DEFAULT_SUSPICION_MS;
 
 /** The lowest cost, because messages never leave the browser. */
 const COST = 0;

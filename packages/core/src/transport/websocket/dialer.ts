@@ -1,4 +1,5 @@
 import type { FaultCode } from '../../base/fault.ts';
+import { MAX_REDIAL_MS } from '../../base/waits.ts';
 import { Backoff } from '../../platform/backoff.ts';
 import type { Greeting } from './handshake.ts';
 import type { Ending } from './link.ts';
@@ -27,8 +28,7 @@ export class Dialer {
   readonly endpoint: Endpoint;
   readonly #host: DialerHost;
   readonly #backoffs = {
-    // After a deploy or a partition, each side leads by itself until the next attempt.
-    'websocket-unreachable': new Backoff({ maxMs: 2000 }),
+    'websocket-unreachable': new Backoff({ maxMs: MAX_REDIAL_MS }),
     'websocket-refused': new Backoff(),
   };
   /** The faults of the current outage. */

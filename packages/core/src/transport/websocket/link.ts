@@ -5,7 +5,7 @@ import type { SharedSecret } from '../proof.ts';
 import type { Lane, LinkDownReason, SendResult } from '../transport.ts';
 import { type Greeting, Handshake } from './handshake.ts';
 import { attempt, CLOSE, OPEN, type Socket } from './socket.ts';
-import { TICK_MS, Watchdog } from './watchdog.ts';
+import { KEEPALIVE_MS, TICK_MS, Watchdog } from './watchdog.ts';
 
 /** How a link ended, including the socket's close code and reason. */
 export interface Ending {
@@ -233,7 +233,6 @@ const SILENT_MS = 120_000;
 /** The timeout for each step of a graceful close. */
 const CLOSING_MS = 500;
 const DRAIN_MS = 4;
-const KEEPALIVE_MS = 1500;
 /** Smaller frames arrive before the watchdog acts, even on the slowest supported link. */
 const ANNOUNCE_BYTES = 4096;
 const PING = 'ping';

@@ -3,6 +3,8 @@ import { CLOSE, refuse, type Socket } from './socket.ts';
 
 /** How often a link checks for silence. */
 export const TICK_MS = 500;
+/** How long a listener stays idle before it sends a keepalive. */
+export const KEEPALIVE_MS = 1500;
 
 interface WatchdogHost {
   /** Asks the listener for a keepalive over the watched socket. */
@@ -87,8 +89,8 @@ export class Watchdog {
   }
 }
 
-/** Longer than the interval between keepalives, so that a healthy link needs no pings. */
-const PING_AFTER_MS = 2000;
+/** A healthy link needs no pings. */
+const PING_AFTER_MS = KEEPALIVE_MS + TICK_MS;
 const REPLY_MS = 1000;
 const PROBE_TIMEOUT_MS = 10_000;
 /** 16 kbit/s, which is slower than GPRS. */

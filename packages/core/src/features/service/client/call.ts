@@ -242,7 +242,7 @@ export class Call {
 
   #startTimeout(): void {
     const { host } = this.#context.engine;
-    const { timeoutMs = TIMEOUT_MS } = this.init.options;
+    const { timeoutMs = DEFAULT_CALL_TIMEOUT_MS } = this.init.options;
     const dueAt = host.now() + timeoutMs;
     const expire = (): void => {
       const message = `${this.init.operation} timed out after ${formatDuration(timeoutMs)}: ${this.#explainTimeout()}`;
@@ -422,7 +422,7 @@ function callbackError(operation: string, option: string, cause: unknown): Doyen
   return new DoyenError('callback-failed', message, { cause });
 }
 
-const TIMEOUT_MS = 30_000;
+export const DEFAULT_CALL_TIMEOUT_MS = 30_000;
 const WAKE_UP_MS = 100;
 /** A leader that still answers this long after a stream was sent has not been taken down by it. */
 const STREAM_PROBATION_MS = 400;

@@ -1,4 +1,5 @@
 import type { Member } from '../../../base/member.ts';
+import { DEFAULT_SUSPICION_MS } from '../../../base/waits.ts';
 import { SERVICE_CHANNEL } from '../../../node/channel.ts';
 import type { Engine } from '../../../node/engine.ts';
 import { isCount, isMessage, type Message } from './messages.ts';
@@ -309,7 +310,7 @@ const MAX_BATCH_MESSAGES = 64;
 /** Far more than the replies to the maximum number of calls. */
 const MAX_BACKLOG_MESSAGES = 262_144;
 const QUIET_MS = 50;
-/** Longer than any usable round trip, and shorter than the default suspicion window. */
-const STALE_ECHO_MS = 10_000;
+/** Longer than any usable round trip, but too short for an eviction. */
+const STALE_ECHO_MS = DEFAULT_SUSPICION_MS / 2;
 const POLL_MS = 100;
 const MAX_POLL_MS = 500;

@@ -1,6 +1,6 @@
 import type { Context } from '../context.ts';
 import type { Caller } from './caller.ts';
-import type { Execution } from './execution.ts';
+import { type Execution, TIME_SLICE_MS } from './execution.ts';
 
 export interface DispatchPolicy {
   /** While this returns a promise, no call starts. */
@@ -84,7 +84,5 @@ export class Dispatcher {
     this.#context.sessions.flush();
   }
 }
-
-const TIME_SLICE_MS = 25;
 /** Enough for a result to pass through a few layers of async functions. */
 const SETTLE_MICROTASKS = 16;

@@ -239,4 +239,4 @@ export class Execution {
 const READ_AHEAD_AFTER = 8;
 const PROMPT_MS = 5;
 const ITEMS_PER_TASK = 1024;
-const TIME_SLICE_MS = 25;
+export const TIME_SLICE_MS = 25;

@@ -1,4 +1,5 @@
 import { withResolvers } from '../../../base/promise.ts';
+import { DEFAULT_CALL_TIMEOUT_MS } from '../client/call.ts';
 import type { Context } from '../context.ts';
 import type { Message, NamedVersion, StateMessage } from '../protocol/messages.ts';
 import type { Session } from '../protocol/session.ts';
@@ -229,5 +230,5 @@ export class StateSync {
   }
 }
 
-/** Long enough to outlast a slow query or a short dialog, and well below a call's default timeout. */
-const MAX_RECOVERY_MS = 10_000;
+/** Outlasts a slow query or a short dialog, and leaves a waiting call most of its time. */
+const MAX_RECOVERY_MS = DEFAULT_CALL_TIMEOUT_MS / 3;

@@ -1,5 +1,6 @@
 import type { Member, Tiebreak } from '../../../../base/member.ts';
 import type { ChangeReason, LeaveReason, TermEndReason } from '../../../../base/reasons.ts';
+import { COOLDOWN_MS } from '../../../../base/waits.ts';
 import { emit, wake } from '../context.ts';
 import type { Link } from '../links/links.ts';
 import { epochOf, observeEpoch, type View } from '../members/view.ts';
@@ -12,7 +13,6 @@ import {
   type IneligibilityReason,
   isEligible,
   markIneligible,
-  RESIGNED_MS,
   STEADY_MS,
 } from './eligibility.ts';
 import { Transfer } from './transfer.ts';
@@ -86,7 +86,7 @@ export abstract class Election {
 
   resign(): void {
     if (!this.isInTerm) return;
-    markIneligible(this.view, this.ineligibility, 'yielding', RESIGNED_MS);
+    markIneligible(this.view, this.ineligibility, 'yielding', COOLDOWN_MS);
     this.relinquish('resigned');
   }
 

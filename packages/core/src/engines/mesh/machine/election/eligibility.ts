@@ -63,7 +63,5 @@ function publishCandidacy(view: View, ineligibility: Ineligibility): void {
 /** Whether a member can become the leader. A suspect can keep leadership but not gain it (E1). */
 export const isEligible = (entry: Entry): boolean => entry.record.candidate && !isSuspect(entry);
 
-/** How long a node stays ineligible after resigning, unless another leader takes over (E13). */
-export const RESIGNED_MS = 10_000;
 /** How long a stalled leader must run without stalling to become eligible again (E8). */
 export const STEADY_MS = 10_000;

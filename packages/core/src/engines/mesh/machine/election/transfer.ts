@@ -38,7 +38,7 @@ export class Transfer {
     if (!this.to) return false;
     if (isDue(view, this.#until)) this.end(false);
     else if (isDue(view, this.#sendAt)) {
-      this.#sendAt = view.now + RETRY_MS;
+      this.#sendAt = view.now + OFFER_MS;
       post(view, this.to, { type: 'transfer', epoch: epochOf(view) });
       wake(view, this.#sendAt);
     }
@@ -46,4 +46,5 @@ export class Transfer {
   }
 }
 
-const RETRY_MS = 500;
+/** The leader repeats an offer this often. Accepting an older one could depose a leader that has resumed. */
+export const OFFER_MS = 500;

@@ -1,3 +1,5 @@
+import { QUIET_MS } from '../../../../base/waits.ts';
+
 /** Consecutive missed pings that make a link unusable (M5). */
 export const MAX_MISSES = 3;
 /** Delivery probes (M14) are numbered from here, beyond the reach of heartbeats, which start at 1. */
@@ -6,8 +8,10 @@ export const MIN_PROBE_SEQUENCE = 2 ** 40;
 const MAX_AWAITED = 8;
 /** With a shorter timeout, a busy event loop would look like packet loss. */
 const MIN_TIMEOUT_MS = 250;
-/** A longer timeout would delay suspicion beyond the 1.5 s in M5. */
-export const MAX_TIMEOUT_MS = 1500;
+/** A longer timeout would delay suspicion. */
+export const MAX_TIMEOUT_MS = QUIET_MS;
+/** Evicted instances are still pinged, so a partition heals within this interval plus a round trip (M8). */
+export const DEAD_PING_INTERVAL_MS = 2000;
 /** Assumed until the first reply. Generous enough for a mobile network. */
 const RTT_INITIAL_MS = 250;
 /** Pings sent closer together would be lost in the same burst. */

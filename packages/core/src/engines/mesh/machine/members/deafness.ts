@@ -4,6 +4,7 @@
 // Unanswered pings cannot identify one, because a long queue also delays replies. But a member behind
 // a long queue keeps receiving, while a deaf one suspects this node and says so in every ping.
 import { bestLink } from '../links/links.ts';
+import { DEAD_PING_INTERVAL_MS } from '../links/pings.ts';
 import type { Entry } from './entry.ts';
 import type { View } from './view.ts';
 
@@ -29,10 +30,7 @@ function reportsOf(view: View, entry: Entry | undefined): Entry['unheard'] {
   return entry?.unheard && view.now < entry.unheard.at + REPORT_TTL_MS ? entry.unheard : null;
 }
 
-/**
- * A healed partition produces reports for a round trip. The limit is below the 5 s after which a deaf
- * follower claims leadership (M16), so that its claim is already ignored.
- */
-const DEAF_AFTER_MS = 3000;
-/** Outlasts several lost reports from a member that has evicted this node and pings it less often. */
-const REPORT_TTL_MS = 10_000;
+/** A healed partition also produces reports, but only for a round trip. */
+export const DEAF_AFTER_MS = 3000;
+/** Outlasts several lost reports from a member that has evicted this node. */
+const REPORT_TTL_MS = 5 * DEAD_PING_INTERVAL_MS;

@@ -4,13 +4,21 @@
 // member.
 
 import type { Hint, ListedPeer } from '../../../../base/link.ts';
+import { LEAVE_MS, QUIET_MS } from '../../../../base/waits.ts';
 import { isDue, wake } from '../context.ts';
 import { closeLink, isLocal, linksOf } from '../links/links.ts';
 import { MAX_MISSES, MAX_TIMEOUT_MS, restartPings } from '../links/pings.ts';
 import { asMessage } from '../wire/message.ts';
 import type { MemberRecord } from '../wire/record.ts';
 import { type Entry, isAlly, isAway, isSibling, isSuspect } from './entry.ts';
-import { answeredAt, pingNow, pollIndirectProbe, routesTo, watches } from './pinger.ts';
+import {
+  AWAY_QUIET_MS,
+  answeredAt,
+  pingNow,
+  pollIndirectProbe,
+  routesTo,
+  watches,
+} from './pinger.ts';
 import { isAccusedByServer, isLeftToServer, isServer } from './room-server.ts';
 import { announce, entryOf, others, removeMember, unsuspected } from './roster.ts';
 import { post, send } from './router.ts';
@@ -256,14 +264,10 @@ function checkUnwatched(view: View): void {
 /** Builds a message reporting that this node cannot reach a member. */
 export const accusationOf = (record: MemberRecord) => asMessage({ ...record, status: 'dead' });
 
-/** The minimum silence before an unreachable member becomes a suspect (M5). */
-const QUIET_MS = 1500;
-/** The shorter limit for a member that the signaling server has lost (M17). */
-const AWAY_QUIET_MS = 1000;
 /** A page that falls silent this soon after it was hidden has probably been suspended (M22). */
 const SUSPENSION_MS = 30_000;
 /** A member that leaves closes all its links within this time. */
-const LEAVING_MS = 2000;
+const LEAVING_MS = 2 * LEAVE_MS;
 /** With fewer peers, a node cannot distinguish its own isolation from their failure (M10). */
 const MIN_ISOLATION_DEVICES = 3;
 /** Keeps a device's wait for its server under 7 s (R11). */

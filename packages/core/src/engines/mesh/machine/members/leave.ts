@@ -1,5 +1,7 @@
 // Graceful leave: a node resends its record with the status `left` until every member echoes it
 // (M7).
+
+import { LEAVE_MS } from '../../../../base/waits.ts';
 import { isDue, wake } from '../context.ts';
 import { asMessage } from '../wire/message.ts';
 import { others } from './roster.ts';
@@ -30,6 +32,4 @@ export function pollLeave(view: View): boolean {
   );
 }
 
-/** Timeout for leave acknowledgments. */
-const LEAVE_MS = 1000;
 const RETRY_MS = 250;

@@ -1,6 +1,7 @@
 // Compares the peers that signaling lists with those that this node can reach. Without this, a node
 // behind a firewall could not tell itself from the first to arrive (R24a).
 import type { ListedPeer } from '../../../../base/link.ts';
+import { CONNECT_STEP_MS } from '../../../../base/waits.ts';
 import { emit, isDue } from '../context.ts';
 import { isLocal, linksOf } from '../links/links.ts';
 import { isAway, isSuspect } from './entry.ts';
@@ -37,7 +38,7 @@ export function unreachablePeers(view: View): Listed[] {
 export function isConnecting(view: View, instance: string): boolean {
   const peer = view.listing?.get(instance);
   if (!peer || peer.isAway || linksOf(view, instance).length > 0) return false;
-  return view.now < Math.max(peer.listedAt, view.runningSince) + ATTEMPT_MS;
+  return view.now < Math.max(peer.listedAt, view.runningSince) + CONNECT_STEP_MS;
 }
 
 /**
@@ -49,7 +50,9 @@ export function awaitsElder(view: View): boolean {
   // A node that has restarted may still be listed as its previous instance.
   const isUnmet = ({ id, listedAt, isAway, instance }: Listed) =>
     listedAt === -Infinity && !isAway && !view.known.has(instance) && id !== view.options.id;
-  return [...view.listing.values()].some(isUnmet) && !isDue(view, view.runningSince + ATTEMPT_MS);
+  return (
+    [...view.listing.values()].some(isUnmet) && !isDue(view, view.runningSince + CONNECT_STEP_MS)
+  );
 }
 
 /** Whether the cluster may be continuing among peers that this node cannot reach. */
@@ -84,5 +87,3 @@ const isAlone = (view: View): boolean =>
 
 /** How long a newcomer has to connect, so that an ordinary join never counts as unreachable. */
 const CONNECT_MS = 5000;
-/** How long a connection attempt can take on a slow network or a busy device. */
-const ATTEMPT_MS = 10_000;

@@ -1,4 +1,4 @@
-import { isDeaf } from './deafness.ts';
+import { DEAF_AFTER_MS, isDeaf } from './deafness.ts';
 import { type Entry, hasBeenLinked, isAway, isSuspect } from './entry.ts';
 import { unsuspected } from './roster.ts';
 import type { View } from './view.ts';
@@ -57,5 +57,8 @@ export function suspicionWindow(given: number, expected: number, minMs: number, 
 
 /** Further confirmations add little confidence, because their errors are correlated. */
 const MAX_CONFIRMATIONS = 3;
-/** The leader's suspicion timeout when no other member can confirm. */
-const UNCONFIRMED_MS = 5000;
+/**
+ * The leader's suspicion timeout when no other member can confirm (M16). By the time a deaf follower
+ * claims leadership, the others must already ignore it.
+ */
+const UNCONFIRMED_MS = DEAF_AFTER_MS + 2000;

@@ -363,7 +363,7 @@ const SLOW_ACTION_MS = 4;
 const PAUSE_MS = 1000;
 const STEP_MS = 25;
 /** Sealing, sending and saving a wide record takes longer than `STEP_MS`, and would dominate a long replay. */
-const REPLAY_STEP_MS = 100;
+const REPLAY_STEP_MS = 4 * STEP_MS;
 const STEP_BYTES = 256 * 1024;
 const MAX_FORK_SKEW_MS = 86_400_000;
 const ABSENT_OUTCOME_MS = 600_000;

@@ -1,4 +1,5 @@
 import type { Member } from '../../../../base/member.ts';
+import { CONNECT_STEP_MS } from '../../../../base/waits.ts';
 import { ownerOf } from '../ballot.ts';
 import type { ReplicaDirectory } from '../directory.ts';
 import type { Environment } from '../environment.ts';
@@ -283,6 +284,6 @@ const PATIENCE_MS = 3000;
 const UNRESPONSIVE_MS = 20_000;
 /** Voters can pass health checks and still not answer, for example over a one-way link. */
 const STALLED_MS = 10_000;
-/** One connection attempt, and the time to reach the signaling server. */
-const DISCOVERY_MS = 13_000;
+/** Adds the time to reach the signaling server. */
+const DISCOVERY_MS = CONNECT_STEP_MS + 3000;
 const PRESENCE_POLL_MS = 250;

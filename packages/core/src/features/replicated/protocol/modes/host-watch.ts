@@ -1,4 +1,5 @@
 import type { Member } from '../../../../base/member.ts';
+import { MAX_REDIAL_MS } from '../../../../base/waits.ts';
 import type { ReplicaDirectory } from '../directory.ts';
 import type { Environment } from '../environment.ts';
 import { isQuorum, type VoterSet } from '../voters.ts';
@@ -94,7 +95,6 @@ export class HostWatch {
   }
 }
 
-/** Outlasts a gap or a deploy of 3 s, up to 2 s until the next connection attempt, and the time to connect. */
-const OUTAGE_MS = 6000;
-/** A gap of 3 s, and a margin. */
+/** A gap or a deploy of 3 s, and the time to connect. */
 const GAP_MS = 4000;
+const OUTAGE_MS = GAP_MS + MAX_REDIAL_MS;

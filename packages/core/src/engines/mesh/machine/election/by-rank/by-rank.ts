@@ -1,5 +1,6 @@
 import type { Tiebreak } from '../../../../../base/member.ts';
 import type { LeaveReason, TermEndReason } from '../../../../../base/reasons.ts';
+import { TRANSFER_MS } from '../../../../../base/waits.ts';
 import { isDue, isPlausible, violation, wake } from '../../context.ts';
 import type { Link } from '../../links/links.ts';
 import { isInGracePeriod } from '../../members/detector.ts';
@@ -16,6 +17,7 @@ import { isYielded } from '../current-claim.ts';
 import { Election, type ElectionMessage, type Preemptor } from '../election.ts';
 import { clearExpired, isEligible, markIneligible, STEADY_MS } from '../eligibility.ts';
 import { compareInQueue, type Strategy } from '../strategy.ts';
+import { OFFER_MS } from '../transfer.ts';
 import { DurableEpoch } from './durable-epoch.ts';
 import { compareWeights, isForeign, isReturning, losesWithoutLeader, weightOf } from './sides.ts';
 
@@ -400,10 +402,6 @@ export class RankElection extends Election {
 const BATCH_MS = 100;
 /** Both sides keep their leaders while calls drain, so the wait is short. */
 const MAX_MERGE_DRAIN_MS = 2000;
-/** Timeout for the target of a transfer to take over. */
-const TRANSFER_MS = 5000;
-/** The leader repeats an offer this often. Accepting an older one could depose a leader that has resumed. */
-const OFFER_MS = 500;
 /**
  * Backoff after the first fence rejection. It doubles with each repeat, and jitter removes up to
  * half (X4).
