@@ -22,6 +22,7 @@ export {
   CONNECT_STEP_MS,
   DEFAULT_HEARTBEAT_MS,
   DEFAULT_JOIN_GRACE_MS,
+  GREETING_MS,
   LINGER_MS,
 } from './base/waits.ts';
 export { roomDouble } from './engines/mesh/room-double.ts';

@@ -31,5 +31,8 @@ export const LINGER_MS: number = LEAVE_MS / 2;
  */
 export const CONNECT_STEP_MS: number = 10_000;
 
+/** How long a WebSocket link waits for the other end's greeting. */
+export const GREETING_MS: number = 10_000;
+
 /** The longest delay before redialing an unreachable server. Until then, each side leads by itself. */
 export const MAX_REDIAL_MS = 2000;

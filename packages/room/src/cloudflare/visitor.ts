@@ -5,6 +5,7 @@ import {
   CLOSE,
   ForwardedSocket,
   formatDuration,
+  GREETING_MS,
   MAX_FRAME_BYTES,
   MAX_TIMER_MS,
   type Permission,
@@ -128,8 +129,8 @@ export class Visitor extends ForwardedSocket {
 }
 
 const TICKET_MS = 10_000;
-/** A page waits 10 s for its greeting. */
-const AUTHORIZE_MS = 8000;
+/** Leaves time to greet the page before it gives up. */
+const AUTHORIZE_MS = GREETING_MS - 2000;
 const RATE_WINDOW_MS = 5000;
 /** Per window. That is about what one Durable Object is designed to handle. */
 const MAX_VISITOR_MESSAGES = 5000;

@@ -1,4 +1,5 @@
 import { pause, withResolvers } from '../../base/promise.ts';
+import { GREETING_MS } from '../../base/waits.ts';
 import { MAX_FRAME_BYTES, Reassembler } from '../frames.ts';
 import { type FrameChannel, Lanes } from '../lanes.ts';
 import type { SharedSecret } from '../proof.ts';
@@ -226,8 +227,6 @@ export class Link {
   }
 }
 
-/** The handshake timeout. */
-const GREETING_MS = 10_000;
 /** A live member sends something every few seconds, or once a minute from a hidden page. */
 const SILENT_MS = 120_000;
 /** The timeout for each step of a graceful close. */
