@@ -17,7 +17,29 @@ export { SERVER_ID } from './base/member.ts';
 export { type Deferred, withResolvers } from './base/promise.ts';
 export { RateLimiter } from './base/rate-limiter.ts';
 export { redactUrls } from './base/redact.ts';
-export * from './base/validation.ts';
+export {
+  ANYTHING,
+  BOOLEAN,
+  byteLength,
+  checkOptions,
+  checkParts,
+  checkRequired,
+  checkValue,
+  DURATION,
+  FUNCTION,
+  formatDuration,
+  formatValue,
+  hasMethods,
+  integer,
+  isName,
+  isWebSocketUrl,
+  OBJECT,
+  type Rule,
+  type Rules,
+  SIGNAL,
+  TEXT,
+  withMethods,
+} from './base/validation.ts';
 export {
   CONNECT_STEP_MS,
   DEFAULT_HEARTBEAT_MS,
@@ -34,7 +56,6 @@ export { handOverService } from './features/service/hand-over.ts';
 export { adviseHandover, runOnLeader } from './node/advise.ts';
 export { FaultWarnings } from './node/fault-warnings.ts';
 export type { Advisor, Proposal } from './node/feature.ts';
-export { Backoff } from './platform/backoff.ts';
 export { watchPage } from './platform/page-lifecycle.ts';
 export { isBrowser } from './platform/runtime.ts';
 export { Alarm } from './platform/worker-timer.ts';

@@ -1,5 +1,6 @@
 import type { Lane, LinkDownReason, SendResult, TransportHandler } from '@doyen/core';
-import { Alarm, Backoff, RateLimiter, type SiblingState } from '@doyen/core/internal';
+import { Alarm, RateLimiter, type SiblingState } from '@doyen/core/internal';
+import { Backoff } from '@doyen/core/transport';
 import { Attempt, nextNumber } from './attempt.ts';
 import type { Introduction } from './introduction.ts';
 import type { Link, LinkEvents } from './link.ts';

@@ -1,4 +1,5 @@
-import { Alarm, Backoff, isLoopback } from '@doyen/core/internal';
+import { Alarm, isLoopback } from '@doyen/core/internal';
+import { Backoff } from '@doyen/core/transport';
 import type { IceServer } from '@doyen/signaling';
 import {
   isIceServers,

@@ -1,4 +1,5 @@
-import { Alarm, Backoff, byteLength, type Deferred, withResolvers } from '@doyen/core/internal';
+import { Alarm, byteLength, type Deferred, withResolvers } from '@doyen/core/internal';
+import { Backoff } from '@doyen/core/transport';
 import {
   CLOSE,
   HELLO_PARAMETER,

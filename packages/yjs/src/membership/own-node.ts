@@ -1,6 +1,7 @@
 import { DoyenError, type DoyenNode } from '@doyen/core';
-import { Alarm, Backoff, hasTabs, isBrowser, shortHash } from '@doyen/core/internal';
+import { Alarm, hasTabs, isBrowser, shortHash } from '@doyen/core/internal';
 import { browserKey, join } from '@doyen/core/tabs';
+import { Backoff } from '@doyen/core/transport';
 import { uuidv4 } from 'lib0/random';
 import type { ProviderOptions } from '../common/options.ts';
 import type { Membership, MembershipListener, Session } from './membership.ts';

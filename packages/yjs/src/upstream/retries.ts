@@ -1,4 +1,4 @@
-import { Backoff } from '@doyen/core/internal';
+import { Backoff } from '@doyen/core/transport';
 import type { ConnectionFault } from '../common/fault.ts';
 import type { Endpoint } from './endpoint.ts';
 
