@@ -21,6 +21,7 @@ import { pnpm, root, tool } from '../workspace.mjs';
 // Tests the published artifacts by packing them and installing the tarballs into a blank project.
 
 const PACKAGES = ['core', 'signaling', 'webrtc', 'room', 'yjs', 'react'];
+const WORKER_TYPES = '@cloudflare/workers-types';
 const LIMIT_MS = 100_000;
 
 const scratch = mkdtempSync(path.join(tmpdir(), 'doyen-pack-'));
@@ -194,7 +195,7 @@ describe('a blank project that installs a room, as `npm run pack` says', () => {
   };
 
   beforeAll(async () => {
-    await install(project, packagesOf('room').map(tarball));
+    await install(project, [...packagesOf('room').map(tarball), `${WORKER_TYPES}@5.20261227.1`]);
     for (const [file, source] of Object.entries(sources))
       writeFileSync(path.join(project, file), source);
   });
@@ -224,6 +225,13 @@ describe('a blank project that installs a room, as `npm run pack` says', () => {
     const options = ['--strict', '--target', 'es2022', '--module', 'nodenext', '--noEmit'];
     const files = ['--allowImportingTsExtensions', 'app.d.ts', ...Object.keys(sources)];
     await succeed(run(tool('typescript', 'tsc'), [...options, ...files], project));
+  });
+
+  test("compiles the Worker against Cloudflare's types, without the DOM's", async () => {
+    const options = ['--strict', '--target', 'es2022', '--module', 'nodenext', '--noEmit'];
+    const types = ['--lib', 'es2023', '--types', WORKER_TYPES, '--skipLibCheck', 'false'];
+    const all = [...options, ...types, '--allowImportingTsExtensions', 'worker.ts'];
+    await succeed(run(tool('typescript', 'tsc'), all, project));
   });
 
   test('bundles no WebRTC into the Worker, even if it creates secrets', async () => {

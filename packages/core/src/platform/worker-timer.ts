@@ -3,7 +3,12 @@ import { checkValue, FUNCTION } from '../base/validation.ts';
 import { isPageHidden, watchPage } from './page-lifecycle.ts';
 
 /** The subset of `Worker` that Doyen uses. */
-export type TimerWorker = Pick<Worker, 'postMessage' | 'terminate' | 'onmessage' | 'onerror'>;
+export interface TimerWorker {
+  postMessage(message: unknown): void;
+  terminate(): void;
+  onmessage: ((event: MessageEvent) => void) | null;
+  onerror: ((event: ErrorEvent) => void) | null;
+}
 
 /**
  * The source of the timer worker, which answers `[id, ms]` with `id` after `ms` milliseconds. Serve it

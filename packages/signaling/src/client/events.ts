@@ -95,12 +95,12 @@ export interface SignalingEventTarget
   addEventListener<Type extends keyof SignalingEventMap>(
     type: Type,
     listener: ((event: SignalingEventMap[Type]) => void) | null,
-    options?: AddEventListenerOptions | boolean,
+    options?: Parameters<EventTarget['addEventListener']>[2],
   ): void;
   removeEventListener<Type extends keyof SignalingEventMap>(
     type: Type,
     listener: ((event: SignalingEventMap[Type]) => void) | null,
-    options?: EventListenerOptions | boolean,
+    options?: Parameters<EventTarget['removeEventListener']>[2],
   ): void;
 }
 
