@@ -12,7 +12,7 @@ import type { Mode } from './schedule.ts';
 interface Mutant {
   readonly when: string;
   readonly mode: Mode;
-  /** A seed that catches it. */
+  /** Where the search starts. It also selects the profile of faults. */
   readonly seed: number;
   readonly problem: RegExp;
   apply(): void;
@@ -44,7 +44,7 @@ export const MUTANTS: readonly Mutant[] = [
     apply() {
       const { alarm } = SimHost.prototype;
       vi.spyOn(SimHost.prototype, 'alarm').mockImplementation(function (this: SimHost, fire, ms) {
-        return ms === 10_000 ? () => undefined : alarm.call(this, fire, ms);
+        return String(fire).includes('fence-failed') ? () => undefined : alarm.call(this, fire, ms);
       });
     },
   },

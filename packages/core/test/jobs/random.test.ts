@@ -1,17 +1,17 @@
 // To replay one schedule and print its trace:
 //   DOYEN_REPLAY=quorum:17 npx vitest run jobs/random
-// To replace each seed in mutants.ts that no longer catches its mutant:
-//   DOYEN_RECORD_SEEDS=1 npx vitest run jobs/random
-import path from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { recordSeed, searchOrder } from '../../../../test-support/fault-schedules/mutant-seeds.ts';
+import {
+  reportSeed,
+  SEARCHED_SEEDS,
+  searchOrder,
+} from '../../../../test-support/fault-schedules/mutant-seeds.ts';
 import { seeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { TIMEOUT_MS } from '../sim/failures.ts';
 import { MUTANTS } from './mutants.ts';
 import { MODES, PROFILE_COUNT, runSchedule } from './schedule.ts';
 
 const REPLAY = process.env['DOYEN_REPLAY'];
-const SEARCHED_SEEDS = process.env['DOYEN_RECORD_SEEDS'] ? 20 * PROFILE_COUNT : 0;
 
 describe.skipIf(REPLAY)('a job under random faults', { timeout: TIMEOUT_MS }, () => {
   it.each(MODES)('J1, J2, J3, J4: one member runs it after the last fault (%s)', async (mode) => {
@@ -28,19 +28,17 @@ describe.skipIf(REPLAY)('a job under random faults', { timeout: TIMEOUT_MS }, ()
 
   it.each(MUTANTS)('J4: a schedule fails if $when', async (mutant) => {
     onTestFinished(() => void vi.restoreAllMocks());
-    mutant.apply();
-    for (const seed of searchOrder(mutant.seed, SEARCHED_SEEDS)) {
-      const { problems } = await runSchedule(mutant.mode, seed);
-      if (!problems.some((each) => mutant.problem.test(each))) continue;
-      if (seed !== mutant.seed)
-        recordSeed(path.join(import.meta.dirname, 'mutants.ts'), mutant.when, seed);
-      return;
+    const fails = async (seed: number) =>
+      (await runSchedule(mutant.mode, seed)).problems.some((each) => mutant.problem.test(each));
+    for (const seed of searchOrder(mutant.seed, { step: PROFILE_COUNT })) {
+      mutant.apply();
+      const isCaught = await fails(seed);
+      vi.restoreAllMocks();
+      // A schedule that also fails with the rule in place says nothing about the mutant.
+      if (isCaught && !(await fails(seed)))
+        return reportSeed(mutant.when, { recorded: mutant.seed, found: seed });
     }
-    expect.fail(
-      SEARCHED_SEEDS > 0
-        ? 'No schedule noticed the missing rule.'
-        : `Seed ${mutant.seed} no longer catches this mutant. To find and record one that does, run: DOYEN_RECORD_SEEDS=1 npx vitest run jobs/random`,
-    );
+    expect.fail(`The mutant survived ${SEARCHED_SEEDS} schedules.`);
   });
 });
 

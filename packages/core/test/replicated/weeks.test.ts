@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { SCHEDULES, seeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
-import { buildReplicated, type Edit } from './schedules/build.ts';
+import type { Edit } from '../source-edits.ts';
+import { buildReplicated } from './schedules/build.ts';
 import type { App } from './weeks/apps.ts';
 import { runWeek } from './weeks/week.ts';
 

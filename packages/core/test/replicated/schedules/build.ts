@@ -1,10 +1,10 @@
 // Builds variants of `replicated()` by editing its source, so that the product needs no test hooks.
-import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { compileFunction } from 'node:vm';
-import { build, type Plugin } from 'esbuild';
+import { build } from 'esbuild';
 import type { replicated } from '../../../src/features/replicated/index.ts';
+import { applyEdits, type Edit } from '../../source-edits.ts';
 
 export interface Build {
   readonly replicated: typeof replicated;
@@ -24,9 +24,7 @@ export interface Limits {
   wholeBytes: number;
 }
 
-/** Replaces text that occurs exactly once in a file under `src/features/replicated`. */
-export type Edit = readonly [file: string, from: string, to: string];
-
+/** @param edits - Their files are under `src/features/replicated`. */
 export async function buildReplicated(edits: readonly Edit[] = []): Promise<Build> {
   const { outputFiles } = await build({
     entryPoints: [path.join(SOURCE, 'index.ts')],
@@ -35,7 +33,7 @@ export async function buildReplicated(edits: readonly Edit[] = []): Promise<Buil
     platform: 'node',
     format: 'cjs',
     define: { 'process.env.NODE_ENV': '"production"' },
-    plugins: [applyEdits([...ADJUSTABLE_LIMITS, ...edits])],
+    plugins: [applyEdits(SOURCE, [...ADJUSTABLE_LIMITS, ...edits])],
   });
   const module = { exports: {} as Pick<Build, 'replicated'> };
   const limits = {
@@ -48,25 +46,6 @@ export async function buildReplicated(edits: readonly Edit[] = []): Promise<Buil
   const load = compileFunction(outputFiles[0]?.text ?? '', ['module', 'require', 'testLimits']);
   load(module, createRequire(SOURCE), limits);
   return { replicated: module.exports.replicated, limits };
-}
-
-function applyEdits(edits: readonly Edit[]): Plugin {
-  const edited = new Map<string, string>();
-  for (const [name, from, to] of edits) {
-    const file = path.join(SOURCE, name);
-    const parts = (edited.get(file) ?? readFileSync(file, 'utf8')).split(from);
-    if (parts.length !== 2)
-      throw new Error(`${name} contains "${from}" ${parts.length - 1} times. Update the edit.`);
-    edited.set(file, parts.join(to));
-  }
-  return {
-    name: 'apply-edits',
-    setup: (bundler) =>
-      bundler.onLoad({ filter: /replicated.*\.ts$/ }, ({ path: file }) => {
-        const contents = edited.get(file);
-        return contents === undefined ? null : { contents, loader: 'ts' };
-      }),
-  };
 }
 
 const SOURCE = path.join(import.meta.dirname, '../../../src/features/replicated');

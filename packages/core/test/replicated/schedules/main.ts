@@ -81,7 +81,7 @@ async function replay(schedule: string): Promise<void> {
 async function catchMutants(pattern: string): Promise<void> {
   const original = await buildReplicated();
   for (const mutant of MUTANTS.filter(({ name }) => name.match(pattern))) {
-    const seeds = searchOrder(mutant.seed, positive(values.count));
+    const seeds = searchOrder(mutant.seed, { count: positive(values.count) });
     const found = await findCounterexample(mutant, original, seeds);
     if (!found) fail(`${mutant.name}: survived`);
     else if (found.seed === mutant.seed) print(`${mutant.name}: seed ${found.seed} is current`);

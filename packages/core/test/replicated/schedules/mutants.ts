@@ -1,4 +1,5 @@
-import { type Build, buildReplicated, type Edit } from './build.ts';
+import type { Edit } from '../../source-edits.ts';
+import { type Build, buildReplicated } from './build.ts';
 import type { ProfileName } from './profiles.ts';
 import { runSchedule } from './run-schedule.ts';
 
@@ -6,7 +7,7 @@ import { runSchedule } from './run-schedule.ts';
 export interface Mutant {
   readonly name: string;
   readonly profile: ProfileName;
-  /** A seed that catches it. `npm run sim:replicated -- --mutants .` keeps these current. */
+  /** Where the search starts. It is quickest if this seed catches the mutant. */
   readonly seed: number;
   readonly edits: readonly Edit[];
 }
@@ -20,9 +21,8 @@ export async function findCounterexample(
   const mutated = await buildReplicated(edits);
   for (const seed of seeds) {
     const [violation] = (await runSchedule(mutated, profile, seed)).history.violations;
-    if (!violation) continue;
     // An edit that merely crashes says nothing about the checker.
-    if (violation.startsWith('exception')) throw new Error(violation);
+    if (!violation || violation.startsWith('exception')) continue;
     const control = await runSchedule(original, profile, seed);
     if (control.history.violations.length === 0) return { seed, violation };
   }
@@ -178,8 +178,8 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'R7: a call can overtake a lost one',
-    profile: 'quorum-impatient',
-    seed: 13,
+    profile: 'quorum-unlucky',
+    seed: 1,
     edits: [[EXECUTOR, 'message.previousId > lastId', 'false']],
   },
   {
@@ -193,7 +193,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'R8: evictions leave no horizon',
-    profile: 'quorum-impatient',
+    profile: 'quorum-unlucky',
     seed: 2,
     edits: [[CALLERS, 'Math.max(table.horizon, oldest.index)', '0']],
   },
@@ -235,8 +235,8 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'R11: a newcomer does not wait for the state',
-    profile: 'devices',
-    seed: 11,
+    profile: 'devices-newcomer',
+    seed: 1,
     edits: [
       [
         DEVICES,
@@ -486,8 +486,8 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'D20b: offline work outweighs a confirmed call during an outage',
-    profile: 'server-outages',
-    seed: 23,
+    profile: 'server-meeting',
+    seed: 1,
     edits: [[SERVER, 'order || compareStakes', 'compareStakes']],
   },
   {

@@ -1,4 +1,5 @@
 // The sequences of faults that profiles are made of.
+import { SERVER_ID } from '../../../src/base/member.ts';
 import type { Application } from './application.ts';
 import { FAULTS, type Fault, pickVictim } from './faults.ts';
 import type { Script, World } from './world.ts';
@@ -254,6 +255,49 @@ export async function shrinkingVoters(world: World): Promise<void> {
     void world.on(script.leader ?? 'n1').call('add');
     await world.run(0, 1000);
   }
+}
+
+/** A member's first call is lost and its second is not. It then hears nothing while the others keep calling. */
+export async function unluckyCaller(world: World): Promise<void> {
+  const { leader = 'n1' } = world;
+  const unlucky = world.pick(allBut(world, [leader]));
+  const play = (callers: readonly string[], ms: number, isLost: Script['isLost']) => {
+    world.script = { leader, isLost };
+    for (const id of callers) void world.on(id).call('add');
+    return world.run(ms / 2, ms);
+  };
+  await play([unlucky], 100, (from) => from === unlucky);
+  await play([unlucky], 2000, () => false);
+  // A small caller table forgets it while it is still repeating a call that has run (R8).
+  const isDeaf: Script['isLost'] = (_from, to) => to === unlucky;
+  await play([unlucky], 400, isDeaf);
+  for (let count = 0; count < 5; count++) await play(allBut(world, [unlucky]), 1000, isDeaf);
+}
+
+/** A newcomer has to lead, and the members that have the state are slow to answer it. */
+export async function unansweredNewcomer(world: World): Promise<void> {
+  const holders = world.running.map(({ node }) => node);
+  await finishCalls(world, ['n1']);
+  const newcomer = world.addNode();
+  world.script = { leader: newcomer, isLost: (from) => from !== newcomer };
+  for (const { leadership } of holders) leadership.setCandidacy(false);
+  await world.run(1000);
+  void world.on(newcomer).call('add');
+  await world.run(5000, 16_000);
+  for (const { leadership } of holders) leadership.setCandidacy(true);
+}
+
+/** A device works offline while the server confirms another's call. They meet while the server is down. */
+export async function meetingInOutage(world: World): Promise<void> {
+  const { sim } = world;
+  sim.net.partition([['n1']]);
+  await world.run(10_000, 30_000);
+  await finishCalls(world, ['n2']);
+  for (let count = 0; count < 10; count++) await finishCalls(world, ['n1']);
+  sim.crash(SERVER_ID);
+  await world.run(0, 10_000);
+  sim.net.heal();
+  await world.run(20_000);
 }
 
 /** Stops while a step is likely to be in flight. */

@@ -10,10 +10,13 @@ import {
   longTail,
   loseLaptop,
   lostReplays,
+  meetingInOutage,
   nights,
   oneAtATime,
   shrinkingVoters,
+  unansweredNewcomer,
   uncommittedStep,
+  unluckyCaller,
   wipedVoter,
 } from './plays.ts';
 import type { Profile } from './world.ts';
@@ -112,6 +115,7 @@ export const PROFILES = {
     play: longTail,
   },
   'quorum-shrink': { ...quorum, traits: ['lying', 'selective', 'idle'], play: shrinkingVoters },
+  'quorum-unlucky': { ...quorum, size: [5, 5], traits: ['selective', 'idle'], play: unluckyCaller },
   'quorum-impatient': {
     ...quorum,
     traits: ['selective', 'impatient'],
@@ -134,6 +138,12 @@ export const PROFILES = {
     ...devices,
     traits: ['versions'],
     play: oneAtATime([...DEPARTURES, 'upgrade']),
+  },
+  'devices-newcomer': {
+    ...devices,
+    size: [1, 3],
+    traits: ['selective', 'idle'],
+    play: unansweredNewcomer,
   },
   'devices-halves': { ...devices, size: [4, 4], play: briefSplit },
   'devices-minority': { ...devices, size: [3, 5], play: busyMinority({}) },
@@ -213,6 +223,7 @@ export const PROFILES = {
     ...served,
     play: chaos([...OUTAGES, ...PARTITIONS, 'isolate', 'reload'], [20_000], 10),
   },
+  'server-meeting': { ...served, traits: ['forking', 'server', 'idle'], play: meetingInOutage },
   'server-waiting': {
     ...served,
     traits: ['forking', 'server', 'renaming'],
