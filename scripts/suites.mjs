@@ -61,7 +61,7 @@ export const PROJECTS = [
       'packages/core/test/machine/{ballot-codec,random-lies}.test.ts',
       'packages/core/test/node/handover.test.ts',
       'packages/core/test/quorum/{candidacy,lost-voters}.test.ts',
-      'packages/core/test/sim/{random-faults*,regressions}.test.ts',
+      'packages/core/test/sim/{random-faults*,regressions,scenario-mutants}.test.ts',
       'packages/core/test/rules/{busy-work,forgotten,large-clusters,storms}.test.ts',
       'packages/core/test/replicated/{bad-packets,copies-limits,costs,durability,forks,game-guide}.test.ts',
       'packages/core/test/replicated/{forget-all,limits,log,long-offline,network,outages,server,versions}.test.ts',
