@@ -6,7 +6,7 @@ const report = read('packages/core/api/core-internal.api.md');
 const released = declarationsOf(report);
 
 const removed = report.replace(/^export const MAX_TIMER_MS.*$/m, '');
-const changed = report.replace('nextDelayMs(', 'next(');
+const changed = report.replace('readonly cancel:', 'readonly stop:');
 
 function release(next: string, version: string, ...bumps: string[]): () => void {
   const changesets = bumps.map((bump) => `---\n"@doyen/core": ${bump}\n---\n\nNothing major\n`);
@@ -15,8 +15,8 @@ function release(next: string, version: string, ...bumps: string[]): () => void 
 
 test('a patch release cannot remove or change what sibling packages import', () => {
   expect(release(removed, '0.1.0', 'patch')).toThrow(/add a minor changeset.*MAX_TIMER_MS/s);
-  expect(release(changed, '0.1.0', 'patch')).toThrow('class Backoff');
-  expect(release(changed, '0.1.0')).toThrow('class Backoff');
+  expect(release(changed, '0.1.0', 'patch')).toThrow('class Alarm');
+  expect(release(changed, '0.1.0')).toThrow('class Alarm');
 });
 
 test('a patch release can add declarations', () => {
