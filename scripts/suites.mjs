@@ -164,7 +164,7 @@ export const PROJECTS = [
     needsRoot: true,
     include: [
       'packages/signaling/test/coturn.test.ts',
-      'packages/room/test/browser/deployment.test.ts',
+      'packages/room/test/browser/{deaf-host,deployment}.test.ts',
       'packages/webrtc/test/browser/nat.test.ts',
       'packages/webrtc/test/native/turn.test.ts',
     ],

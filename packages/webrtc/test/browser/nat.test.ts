@@ -1,17 +1,8 @@
 import { type Browser, chromium, type Page } from 'playwright-core';
-import {
-  afterAll,
-  afterEach,
-  beforeAll,
-  beforeEach,
-  describe,
-  expect,
-  it,
-  onTestFinished,
-} from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { Network, NO_MDNS, TURN_SERVER } from '../../../../scripts/network.mjs';
 import { canCreateNamespaces } from '../../../../scripts/network-programs.mjs';
-import { bundleApp, Site } from '../../../../test-support/site.ts';
+import type { Site } from '../../../../test-support/site.ts';
 import type { TestMember, TestPage } from './app/main.ts';
 import { serveApp } from './serve-app.ts';
 
@@ -142,42 +133,3 @@ describe.runIf(canCreateNamespaces)('two browsers with public addresses, with co
     expect(packets).toBeGreaterThan(0);
   });
 });
-
-it.runIf(canCreateNamespaces)(
-  'M17a: a room of two replaces a leader that cannot receive',
-  async () => {
-    const network = new Network();
-    onTestFinished(network.close);
-    for (const id of [HOST, GUEST]) network.addHost(id);
-    const turn = await network.startTurn();
-    onTestFinished(() => turn.kill());
-    const site = await Site.listen(
-      await bundleApp(new URL('laptop-app.ts', import.meta.url)),
-      network,
-    );
-    onTestFinished(() => site.close());
-    site.startSignaling({ iceServers: [TURN_SERVER] });
-    const join = async (id: number) => {
-      const browser = await chromium.launch(network.chromiumOptions(id));
-      onTestFinished(() => browser.close());
-      const tab = await browser.newPage();
-      await tab.goto(site.origin);
-      await tab.evaluate(`app.join(${JSON.stringify(site.signaling)})`);
-      return tab;
-    };
-    const [host, guest] = [await join(HOST), await join(GUEST)];
-    await expect.poll(() => host.evaluate('app.memberCount()'), { timeout: 30_000 }).toBe(2);
-    expect(await guest.evaluate('app.add()')).toBe(1);
-    expect(await host.evaluate('app.isLeader()')).toBe(true);
-
-    network.dropInbound(HOST, ['udp', 'tcp']);
-    const startMs = performance.now();
-    await Promise.all([host, guest].map((tab) => tab.evaluate('app.add()')));
-    expect(performance.now() - startMs).toBeLessThan(20_000);
-
-    network.dropInbound(HOST, []);
-    const counts = () => Promise.all([host, guest].map((tab) => tab.evaluate('app.count()')));
-    await expect.poll(counts, { timeout: 40_000 }).toEqual([3, 3]);
-  },
-  120_000,
-);
