@@ -263,7 +263,7 @@ export const PROJECTS = [
   {
     name: 'pack',
     description: 'the tarballs, installed into a blank project',
-    seconds: 80,
+    seconds: 110,
     programs: [chromium],
     include: ['scripts/pack/*.test.ts'],
   },
