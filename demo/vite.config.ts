@@ -1,9 +1,11 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vite';
+import { navigation, PAGES } from './navigation.ts';
 
 const here = (file: string) => fileURLToPath(new URL(file, import.meta.url));
 
 export default defineConfig(({ command }) => ({
+  plugins: [navigation()],
   // The dev server uses the packages' sources. The build uses their published output.
   resolve:
     command === 'serve'
@@ -18,9 +20,7 @@ export default defineConfig(({ command }) => ({
     rolldownOptions: {
       // React Flow's "use client" means nothing without server rendering.
       checks: { moduleLevelDirective: false },
-      input: ['index.html', 'editor.html', 'database.html', 'poker.html', 'board.html'].map(
-        (page) => here(page),
-      ),
+      input: Object.keys(PAGES).map(here),
     },
   },
 }));

@@ -1,0 +1,36 @@
+import path from 'node:path';
+import type { Plugin } from 'vite';
+
+/** Every page's file and its label, in the order of the navigation. */
+export const PAGES = {
+  'index.html': 'Socket',
+  'picture.html': 'Picture',
+  'board.html': 'Board',
+  'poker.html': 'Poker',
+  'editor.html': 'Editor',
+  'database.html': 'Database',
+};
+
+/** Replaces `<!-- navigation -->` in each page, so that all have the same one before any script runs. */
+export function navigation(): Plugin {
+  return {
+    name: 'navigation',
+    transformIndexHtml: {
+      order: 'pre',
+      handler: (html, { filename }) =>
+        html.replace('<!-- navigation -->', markup(path.basename(filename))),
+    },
+  };
+}
+
+function markup(current: string): string {
+  const links = Object.entries(PAGES).map(([file, label]) => {
+    const href = file === 'index.html' ? './' : `./${file}`;
+    return `<a href="${href}"${file === current ? ' aria-current="page"' : ''}>${label}</a>`;
+  });
+  return `<nav aria-label="Demos">
+    <span class="brand"><svg viewBox="0 0 24 20" aria-hidden="true"><path d="M2 17 0 4l7 5 5-8 5 8 7-5-2 13z" /></svg> Doyen</span>
+    <span class="pages">${links.join(' ')}</span>
+    <a href="./docs/" target="_blank" rel="noopener">Docs</a>
+  </nav>`;
+}
