@@ -204,6 +204,9 @@ importers:
       jsqr:
         specifier: 1.4.0
         version: 1.4.0
+      shiki:
+        specifier: 2.5.0
+        version: 2.5.0
 
   docs:
     devDependencies:

@@ -1,10 +1,12 @@
-// Serves the whole demo on one port: the pages, signaling (/v1 and /healthz), the editor's
-// y-websocket server (/sync/), the documentation (/docs/), and this machine's LAN URLs (/network).
+// Serves the whole demo on one port: the pages, the first page's feed (/feed/), signaling (/v1 and
+// /healthz), the editor's y-websocket server (/sync/), the documentation (/docs/), and this
+// machine's LAN URLs (/network).
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createSignalingServer } from '@doyen/signaling/node';
 import { createServer, preview } from 'vite';
 import { DocsOnDemand } from './docs-on-demand.mjs';
+import { FeedServer } from './feed-server.mjs';
 import { SyncServer } from './sync/sync-server.mjs';
 
 const root = path.dirname(fileURLToPath(import.meta.url));
@@ -20,6 +22,7 @@ const LIMITS = { joinsPerIpPerMin: 1_000, maxSocketsPerIp: 256 };
  * @property {() => void} startSignaling
  * @property {() => Promise<void>} stopSignaling keeps serving the pages
  * @property {() => number} countMembers across all signaling rooms
+ * @property {FeedServer} feed
  * @property {SyncServer} sync
  * @property {() => Promise<void>} close ends every connection
  */
@@ -38,16 +41,18 @@ export async function startDemo({ port = 5173, dev = false, hasStun = false } = 
   });
   const site = dev ? await developmentSite(port) : await builtSite(port);
   if (!site.httpServer) throw new Error('Cannot start the demo: Vite created no HTTP server.');
+  const feed = new FeedServer();
   const sync = new SyncServer();
   const docs = new DocsOnDemand();
   const server = /** @type {import('node:http').Server} */ (site.httpServer);
   signaling.attach(server);
+  feed.attach(server);
   sync.attach(server);
   /** @type {import('vite').Connect.NextHandleFunction} */
   const handle = (request, response, next) => {
     // Lets a page on localhost build a link for other devices.
     if (request.url === '/network') response.end(JSON.stringify(site.resolvedUrls?.network ?? []));
-    else if (![signaling, sync, docs].some((part) => part.handle(request, response))) next();
+    else if (![feed, signaling, sync, docs].some((part) => part.handle(request, response))) next();
   };
   // Run before Vite's middleware, which would respond with a page.
   site.middlewares.stack.unshift({ route: '', handle });
@@ -59,8 +64,10 @@ export async function startDemo({ port = 5173, dev = false, hasStun = false } = 
     startSignaling: () => signaling.start(),
     stopSignaling: () => signaling.stop(),
     countMembers: () => signaling.countMembers(),
+    feed,
     sync,
     close: async () => {
+      feed.close();
       sync.stop();
       await docs.close();
       await signaling.stop();
@@ -78,9 +85,9 @@ async function builtSite(port) {
     // Other devices may use any host name for this machine, and all served files are public.
     preview: { host: true, port, allowedHosts: true },
   });
-  // An upgrade request that neither server handles would otherwise stay open.
+  // An upgrade request that no server handles would otherwise stay open.
   site.httpServer.on('upgrade', ({ url = '' }, socket) => {
-    if (!/^\/(v1|sync)\//.test(url)) socket.destroy();
+    if (!/^\/(feed|v1|sync)\//.test(url)) socket.destroy();
   });
   return site;
 }

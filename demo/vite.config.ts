@@ -1,11 +1,12 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vite';
+import { listing } from './listing.ts';
 import { navigation, PAGES } from './navigation.ts';
 
 const here = (file: string) => fileURLToPath(new URL(file, import.meta.url));
 
 export default defineConfig(({ command }) => ({
-  plugins: [navigation()],
+  plugins: [navigation(), listing()],
   // The dev server uses the packages' sources. The build uses their published output.
   resolve:
     command === 'serve'

@@ -44,10 +44,8 @@ async function serve({ dev }) {
   console.log(`\nDoyen\n`);
   for (const url of demo.local) console.log(`  this machine    ${url}`);
   for (const url of demo.network) console.log(`  your network    ${url}`);
-  console.log('\nOpen it, add two peers and crash the leader to see a failover.');
-  console.log(
-    'Other tabs and devices can join too. More pages show an editor, a database and a game.',
-  );
+  console.log('\nOpen it and crash the leader: its socket moves to another tab.');
+  console.log('More pages show a job, a board, a game, an editor and a database.');
   console.log('Ctrl-C stops the server.\n');
 }
 

@@ -2,6 +2,7 @@
 // socket counts over HTTP.
 import { setPersistence } from '@y/websocket-server/utils';
 import { WebSocketServer } from 'ws';
+import { isOfThisSite, refuse } from '../upgrade.mjs';
 import { MAX_DOCUMENT_BYTES, SharedDocument } from './shared-document.mjs';
 
 /** Accepts the same names as `nameIn()` in src/address.ts. */
@@ -113,21 +114,4 @@ export class SyncServer {
 /** @param {import('node:http').IncomingMessage} request */
 function nameIn({ url = '' }) {
   return PATH.exec(url)?.[1];
-}
-
-/**
- * Checks for a same-origin request. Clients other than browsers send no `Origin` and are allowed.
- * @param {import('node:http').IncomingMessage} request
- */
-function isOfThisSite({ headers: { origin, host } }) {
-  if (origin === undefined) return true;
-  return URL.canParse(origin) && new URL(origin).host === host?.toLowerCase();
-}
-
-/**
- * @param {import('node:stream').Duplex} socket
- * @param {string} status
- */
-function refuse(socket, status) {
-  socket.end(`HTTP/1.1 ${status}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`);
 }

@@ -1,0 +1,167 @@
+import { readFileSync } from 'node:fs';
+import { networkInterfaces } from 'node:os';
+import { test as base, expect, type Page } from '@playwright/test';
+import { type DemoServer, startDemo } from '../server.mjs';
+import { expectAccessible } from './accessibility.ts';
+
+const NAMES = ['Ada', 'Bob', 'Eve'];
+const BUTTONS = ['Close leader', 'Crash leader', 'Hang leader', 'Restart server'];
+
+declare global {
+  /** The order IDs that each worker has rendered, recorded without the page's help. */
+  var rendered: number[][];
+}
+
+// Each test has its own server, so that every socket on it is the test's.
+const test = base.extend<{ server: { demo: DemoServer } }>({
+  server: async ({ context }, use) => {
+    const errors: Error[] = [];
+    context.on('weberror', (error) => errors.push(error.error()));
+    await context.addInitScript(recordOrders);
+    const server = { demo: await startDemo({ port: 0 }) };
+    await use(server);
+    await server.demo.close();
+    expect(errors).toEqual([]);
+  },
+});
+test.use({ viewport: { width: 1366, height: 768 } });
+
+test('every member gets every order through all four buttons', async ({
+  page,
+  server: { demo },
+}) => {
+  await page.goto(`http://localhost:${demo.port}/`);
+  let leader = await expectHealthy(demo, page);
+  const source = readFileSync(new URL('../src/socket/feed.ts', import.meta.url), 'utf8');
+  expect(await page.locator('pre').textContent()).toBe(source.trim());
+  await expectAccessible(page);
+
+  for (const [button, verb] of [
+    ['Close leader', 'closed'],
+    ['Crash leader', 'crashed'],
+    ['Hang leader', 'hung'],
+  ] as const) {
+    await page.getByRole('button', { name: button }).press('Enter');
+    const news = new RegExp(`^${leader} ${verb}\\. \\w+ took over in [\\d.]+ m?s\\.$`);
+    await expect(page.locator('#headline')).toHaveText(news);
+    if (verb === 'hung') {
+      await expect(page.locator('#socket-count')).toHaveText('2');
+      expect(socketOwners(demo)).toEqual([leader, expect.any(String)]);
+      await expect(page.locator('#lines .stale')).toHaveCount(1);
+    }
+    expect(await overflow(page)).toBe(0);
+    const successor = await expectHealthy(demo, page);
+    expect(successor).not.toBe(leader);
+    leader = successor;
+    await expect(page.getByRole('button', { name: button })).toBeFocused();
+  }
+
+  await page.getByRole('button', { name: 'Restart server' }).click();
+  await expect(page.locator('#socket-count')).toHaveText('0');
+  expect(socketOwners(demo)).toEqual([]);
+  await expect(page.locator('#headline')).toContainText(`${leader} was back in`);
+  expect(await expectHealthy(demo, page)).toBe(leader);
+  // Three at the start, and one each after the close and the crash.
+  expect(await page.evaluate(() => rendered.length)).toBe(5);
+});
+
+test('a second tab shares the socket, and takes it when the first closes', async ({
+  page,
+  context,
+  server: { demo },
+}) => {
+  await page.goto(`http://localhost:${demo.port}/`);
+  const leader = await expectHealthy(demo, page);
+  const opened = context.waitForEvent('page');
+  await page.getByRole('link', { name: 'Open another tab' }).click();
+  const second = await opened;
+  await expect(second.locator('#headline')).toContainText(`${leader} in the other tab leads`);
+  await expect(page.locator('#other-members li')).toHaveCount(3);
+  await expectOrders(second);
+  expect(socketOwners(demo)).toEqual([leader]);
+
+  await second.getByRole('button', { name: 'Crash leader' }).click();
+  await expect(page.locator('#headline')).toHaveText(
+    new RegExp(`^${leader} crashed\\. .* took over`),
+  );
+  await page.close();
+  await expectHealthy(demo, second);
+  await expect(second.locator('#others')).toBeHidden();
+});
+
+test('on plain HTTP, rapid clicks leave three members and one socket', async ({
+  page,
+  server: { demo },
+}) => {
+  const address = Object.values(networkInterfaces())
+    .flat()
+    .find((entry) => entry?.family === 'IPv4' && !entry.internal)?.address;
+  await page.goto(`http://${address}:${demo.port}/`);
+  expect(await page.evaluate(() => isSecureContext)).toBe(false);
+  await expectHealthy(demo, page);
+  for (let round = 0; round < 10; round++) {
+    for (const name of BUTTONS) await page.getByRole('button', { name }).dispatchEvent('click');
+  }
+  await expect(page.locator('#headline')).toHaveText(/took over|was back/);
+  await expectHealthy(demo, page);
+});
+
+test('the page says that its server is gone, and recovers', async ({ page, server }) => {
+  const { port } = server.demo;
+  await page.goto(`http://localhost:${port}/`);
+  await expectHealthy(server.demo, page);
+  // The crashed member has to restart while its script cannot be loaded.
+  await page.getByRole('button', { name: 'Crash leader' }).click();
+  await server.demo.close();
+  await expect(page.locator('#headline')).toHaveText('The demo’s server is gone.');
+  await expect(page.locator('#socket-count')).toHaveText('?');
+  await expect(page.locator('[data-role=starting]')).toHaveCount(1);
+  server.demo = await startDemo({ port });
+  await expectHealthy(server.demo, page);
+});
+
+/** Waits for one leader with the only socket, and two followers. Returns the leader's name. */
+async function expectHealthy(demo: DemoServer, page: Page): Promise<string> {
+  const windows = page.locator('.window:not(.others)');
+  await expect(windows.and(page.locator('[data-role=follower]'))).toHaveCount(2);
+  const name = await windows.and(page.locator('[data-role=leader]')).getAttribute('id');
+  await expect.poll(() => socketOwners(demo)).toEqual([name]);
+  await expect(page.locator('#socket-count')).toHaveText('1');
+  await expect(page.locator('#lines path')).toHaveClass(['live']);
+  await expectOrders(page);
+  return String(name);
+}
+
+/** Waits until every member shows a new order, and checks that none has missed or repeated any. */
+async function expectOrders(page: Page): Promise<void> {
+  const next = 1 + Math.max(0, ...(await page.evaluate(() => rendered.flat())));
+  for (const name of NAMES) {
+    const newest = page.locator(`#${name} .orders li`).first();
+    await expect
+      .poll(async () => Number(await newest.getAttribute('data-key')), { intervals: [100] })
+      .toBeGreaterThanOrEqual(next);
+    await expect(page.locator(`#${name} .tally`)).toHaveText(/ 0 missed 0 repeated$/);
+  }
+  for (const ids of await page.evaluate(() => rendered))
+    expect(ids).toEqual(ids.map((_, index) => Number(ids[0]) + index));
+}
+
+function socketOwners(demo: DemoServer): string[] {
+  return demo.feed.sockets().map((id) => String(id).replace(/-.*/, ''));
+}
+
+function overflow(page: Page): Promise<number> {
+  return page.evaluate(() => document.documentElement.scrollHeight - innerHeight);
+}
+
+function recordOrders(): void {
+  globalThis.rendered = [];
+  globalThis.Worker = class extends Worker {
+    constructor(...args: ConstructorParameters<typeof Worker>) {
+      super(...args);
+      const ids: number[] = [];
+      rendered.push(ids);
+      this.addEventListener('message', ({ data }) => data.order && ids.push(data.order.id));
+    }
+  };
+}

@@ -1,0 +1,147 @@
+import { type Fault, Member, type MemberState } from './member.ts';
+import { ServerMonitor } from './server-monitor.ts';
+
+/** Something that a visitor did, in this tab or another. */
+export interface Incident {
+  readonly cause: Fault | 'restart';
+  /** Who was leading. */
+  readonly victim: MemberState;
+  readonly startedAt: number;
+  /** How many leaders have hung in a row, including this one. */
+  readonly hangs: number;
+  /** Set once a leader has an open socket again. */
+  outcome?: { readonly leader: MemberState; readonly ms: number };
+}
+
+/** A message between this browser's copies of the page. The members do not use these. */
+type Notice =
+  | { readonly type: 'members'; readonly page: string; readonly members: MemberState[] }
+  | { readonly type: 'incident'; readonly incident: Incident };
+
+const NAMES = ['Ada', 'Bob', 'Eve'];
+/** The library's default, which doubles with each hang in a row. */
+const HANG_TIMEOUT_MS = 3_000;
+const MAX_HANG_TIMEOUT_MS = 30_000;
+/** Without Web Locks, the members detect a hang like a crash, by missing heartbeats. */
+const DETECTION_WITHOUT_LOCKS_MS = 8_000;
+/** How long a hang outlasts the timeout, so that the visitor can see both sockets. */
+const LINGER_MS = 4_500;
+/** A page reports at least once a second, unless it has crashed or the browser has suspended it. */
+const SILENCE_MS = 4_000;
+
+/** Runs this page's members, and watches the server and the members in other tabs. */
+export class Cluster {
+  readonly members: readonly Member[];
+  readonly server: ServerMonitor;
+  incident: Incident | undefined;
+  readonly #page = randomId();
+  readonly #channel = new BroadcastChannel('socket-demo');
+  readonly #otherPages = new Map<string, { members: MemberState[]; heardAt: number }>();
+  readonly #onChange: () => void;
+
+  constructor(onChange: () => void) {
+    this.#onChange = onChange;
+    const browser = browserId();
+    const announce = () => {
+      this.#announce(this.members.map(({ state }) => state));
+      this.#review();
+    };
+    this.server = new ServerMonitor(browser, announce);
+    this.members = NAMES.map(
+      (name) => new Member(browser, `${name}-${this.#page}`, name, announce),
+    );
+    this.#channel.onmessage = ({ data }) => this.#onNotice(data);
+    addEventListener('pagehide', () => this.#announce([]));
+  }
+
+  /** The members in other tabs. */
+  get others(): MemberState[] {
+    return [...this.#otherPages.values()].flatMap(({ members }) => members);
+  }
+
+  get leader(): MemberState | undefined {
+    return this.#everyone.find(({ isLeader }) => isLeader);
+  }
+
+  /** One fault at a time keeps each measurement meaningful, and a successor must be left. */
+  get isSettled(): boolean {
+    return (
+      this.server.status === 'running' &&
+      this.leader?.isReady === true &&
+      (!this.incident || this.incident.outcome !== undefined) &&
+      this.#everyone.filter(({ isReady }) => isReady).length > 1
+    );
+  }
+
+  inject(cause: Incident['cause']): void {
+    const victim = this.leader;
+    if (!victim || !this.isSettled) return;
+    const previousHangs = this.incident?.hangs ?? 0;
+    // A restart of the server leaves the leader, and its timeout, in place.
+    const hangs = { hung: previousHangs + 1, restart: previousHangs, closed: 0, crashed: 0 }[cause];
+    const incident = { cause, victim, hangs, startedAt: Date.now() };
+    this.#channel.postMessage({ type: 'incident', incident } satisfies Notice);
+    if (cause === 'restart') void this.server.restart();
+    this.#onNotice({ type: 'incident', incident });
+  }
+
+  get #everyone(): MemberState[] {
+    return [...this.members.map(({ state }) => state), ...this.others];
+  }
+
+  #announce(members: MemberState[]): void {
+    this.#channel.postMessage({ type: 'members', page: this.#page, members } satisfies Notice);
+  }
+
+  #onNotice(notice: Notice): void {
+    if (notice.type === 'members')
+      this.#otherPages.set(notice.page, { members: notice.members, heardAt: Date.now() });
+    else {
+      this.incident = notice.incident;
+      const { cause, victim, hangs } = notice.incident;
+      const member = this.members.find(({ state }) => state.id === victim.id);
+      if (cause !== 'restart') member?.inject(cause, hangTimeoutOf(hangs) + LINGER_MS);
+      void this.server.refresh();
+    }
+    this.#review();
+  }
+
+  #review(): void {
+    for (const [page, { heardAt }] of this.#otherPages)
+      if (Date.now() - heardAt > SILENCE_MS) this.#otherPages.delete(page);
+    const { incident, leader } = this;
+    if (incident && !incident.outcome && leader?.isReady) this.#conclude(incident, leader);
+    this.#onChange();
+  }
+
+  #conclude(incident: Incident, leader: MemberState): void {
+    if (leader.since > incident.startedAt) {
+      incident.outcome = { leader, ms: leader.since - incident.startedAt };
+      void this.server.refresh();
+    } else if (Date.now() - incident.startedAt > SILENCE_MS) {
+      // It never took effect, as when its request was lost, and would disable the buttons forever.
+      this.incident = undefined;
+    }
+  }
+}
+
+/** Returns how long the members may wait for the last of this many leaders that have hung in a row. */
+export function hangTimeoutOf(hangs: number): number {
+  if (!navigator.locks) return DETECTION_WITHOUT_LOCKS_MS;
+  return Math.min(HANG_TIMEOUT_MS * 2 ** (hangs - 1), MAX_HANG_TIMEOUT_MS);
+}
+
+/** Lets the server count this browser's sockets apart from those of other visitors. */
+function browserId(): string {
+  try {
+    localStorage['socket-demo'] ??= randomId();
+    return localStorage['socket-demo'];
+  } catch {
+    // Storage is blocked, so only this page's sockets are counted.
+    return randomId();
+  }
+}
+
+function randomId(): string {
+  return Math.random().toString(36).slice(2, 10);
+}

@@ -1,0 +1,18 @@
+import { Drawing } from '../view/drawing.ts';
+import { byId } from '../view/element.ts';
+import { Cluster, type Incident } from './cluster.ts';
+import { drawStage } from './stage.ts';
+
+const drawing = new Drawing(() => drawStage(cluster));
+const cluster = new Cluster(() => drawing.soon());
+drawing.now();
+
+for (const button of byId('faults').querySelectorAll('button')) {
+  button.addEventListener('click', () => {
+    cluster.inject(button.value as Incident['cause']);
+    drawing.now();
+  });
+}
+
+// Workers get no lifecycle events, so those in a cached page could not have left the cluster properly.
+addEventListener('pageshow', ({ persisted }) => persisted && location.reload());

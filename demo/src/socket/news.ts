@@ -1,0 +1,48 @@
+import { type Cluster, hangTimeoutOf, type Incident } from './cluster.ts';
+import type { MemberState } from './member.ts';
+
+/** Says what has just happened, and what to look at or try next. */
+export function newsOf(cluster: Cluster): [headline: string, detail: string] {
+  const { incident, leader, server, others } = cluster;
+  const nameOf = ({ id, name }: MemberState) =>
+    others.some((other) => other.id === id) ? `${name} in the other tab` : name;
+
+  if (server.status === 'unreachable')
+    return ['The demo’s server is gone.', 'Run npm start again. This page keeps trying.'];
+  if (server.status === 'restarting')
+    return ['The server is restarting…', 'The leader retries with backoff.'];
+  if (incident && !incident.outcome && incident.cause !== 'restart')
+    return [`${nameOf(incident.victim)} ${incident.cause}…`, whileWaiting(incident)];
+  if (!leader) return ['Electing a leader…', ''];
+  if (!leader.isReady) return [`${nameOf(leader)} is connecting…`, 'It retries with backoff.'];
+  // Leadership also moves when a real tab closes, which makes the last incident old news.
+  if (incident?.outcome?.leader.id !== leader.id)
+    return [`${nameOf(leader)} leads, and holds the only socket.`, 'Try to break it.'];
+
+  const { cause, victim, outcome } = incident;
+  const duration = formatDuration(outcome.ms);
+  if (cause === 'restart')
+    return [
+      `The server restarted. ${nameOf(leader)} was back in ${duration}.`,
+      'It resumed from its cursor, and the server replayed the rest.',
+    ];
+  if (victim.id === leader.id) return [`${nameOf(victim)} came back before anyone took over.`, ''];
+  return [
+    `${nameOf(victim)} ${cause}. ${nameOf(leader)} took over in ${duration}.`,
+    cause === 'hung' && server.sockets.includes(victim.id)
+      ? 'The hung tab’s socket is ignored, and closes when it wakes up.'
+      : 'The new socket resumed from the cursor of the old one.',
+  ];
+}
+
+function whileWaiting({ cause, hangs }: Incident): string {
+  if (cause === 'closed') return '';
+  if (!navigator.locks) return 'Plain HTTP has no Web Locks, so the others need seconds to notice.';
+  if (cause === 'crashed') return '';
+  const wait = `The others wait ${hangTimeoutOf(hangs) / 1000} s`;
+  return `${wait}, ${hangs > 1 ? 'because each hang in a row doubles the timeout' : 'in case it is only busy'}.`;
+}
+
+function formatDuration(ms: number): string {
+  return ms < 1000 ? `${ms} ms` : `${(ms / 1000).toFixed(1)} s`;
+}

@@ -1,0 +1,81 @@
+import { byId, html, keyed, setAttributes, setText, svg } from '../view/element.ts';
+import type { Cluster } from './cluster.ts';
+import type { Member, MemberState } from './member.ts';
+import { newsOf } from './news.ts';
+
+/** Draws the server, a window for each member, and a line for each socket that the server reports. */
+export function drawStage(cluster: Cluster): void {
+  const [headline, detail] = newsOf(cluster);
+  setText(byId('headline'), headline);
+  setText(byId('detail'), detail);
+  drawServer(cluster);
+  drawLines(cluster);
+  for (const member of cluster.members) drawMember(member);
+  drawOthers(cluster.others);
+  // Unlike `disabled`, this keeps the keyboard focus during a failover.
+  for (const button of byId('faults').children)
+    setAttributes(button, { 'aria-disabled': String(!cluster.isSettled) });
+}
+
+function drawServer({ server: { status, sockets } }: Cluster): void {
+  const isKnown = status === 'running' || status === 'restarting';
+  setAttributes(byId('server'), { 'data-status': status });
+  setText(byId('socket-count'), isKnown ? String(sockets.length) : '?');
+  setText(byId('socket-noun'), sockets.length === 1 ? 'open socket' : 'open sockets');
+  setText(byId('server-status'), status === 'running' || status === 'unknown' ? '' : status);
+}
+
+function drawLines({ server, members, others, leader }: Cluster): void {
+  const ids = [...new Set(server.sockets)];
+  const columns = members.length + (others.length > 0 ? 1 : 0);
+  const lines = keyed(byId('lines'), ids, () => svg('path'));
+  ids.forEach((id, index) => {
+    const own = members.findIndex(({ state }) => state.id === id);
+    // The last column stands for all other tabs.
+    const x = (((own < 0 ? members.length : own) + 0.5) / columns) * 100;
+    setAttributes(lines[index] as Element, {
+      d: `M50 0C50 60 ${x} 40 ${x} 100`,
+      class: id === leader?.id ? 'live' : 'stale',
+    });
+  });
+}
+
+function drawMember({ state, tally }: Member): void {
+  const frame = document.getElementById(state.name) ?? addWindow(state.name);
+  const part = (name: string) => frame.querySelector(`.${name}`) as HTMLElement;
+  const role = roleOf(state);
+  setAttributes(frame, { 'data-role': role });
+  setText(part('role'), role);
+  for (const count of ['received', 'missed', 'repeated'] as const) {
+    setText(part(count), String(tally[count]));
+    part(count).classList.toggle('wrong', count !== 'received' && tally[count] > 0);
+  }
+  const items = new Map(tally.recent.map(({ id, item }) => [String(id), item]));
+  keyed(part('orders'), [...items.keys()], (id) =>
+    html('li', {}, html('b', {}, `#${id.slice(-3)}`), ` ${items.get(id)}`),
+  );
+}
+
+function addWindow(name: string): HTMLElement {
+  const template = byId<HTMLTemplateElement>('window');
+  const frame = template.content.firstElementChild?.cloneNode(true) as HTMLElement;
+  setAttributes(frame, { id: name, 'aria-label': name });
+  frame.querySelector('.name')?.replaceChildren(name);
+  byId('others').before(frame);
+  return frame;
+}
+
+function drawOthers(others: readonly MemberState[]): void {
+  const role = others.some(({ isLeader }) => isLeader) ? 'leader' : 'follower';
+  setAttributes(byId('others'), { hidden: others.length === 0, 'data-role': role });
+  const ids = others.map(({ id }) => id);
+  const rows = keyed(byId('other-members'), ids, () => html('li'));
+  others.forEach((member, index) => {
+    setText(rows[index] as Element, `${member.name}: ${roleOf(member)}`);
+  });
+}
+
+function roleOf({ status, isLeader }: MemberState): string {
+  if (status !== 'running') return status;
+  return isLeader ? 'leader' : 'follower';
+}
