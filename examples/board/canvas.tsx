@@ -1,6 +1,6 @@
 import { Background, Controls, MarkerType, Panel, ReactFlow, useReactFlow } from '@xyflow/react';
 import { useRef } from 'react';
-import { Card } from './card.tsx';
+import { ActionsContext, Card } from './card.tsx';
 import { Cursors } from './people.tsx';
 import { type Board, useFlow } from './use-flow.ts';
 
@@ -34,24 +34,26 @@ export function Canvas({ board }: { board: Board }) {
   };
   return (
     <div className="canvas" ref={frame}>
-      <ReactFlow {...SETTINGS} {...flow}>
-        <Background gap={22} size={1.5} />
-        <Controls showInteractive={false} />
-        <Panel position="top-left">
-          <button type="button" className="button small primary" onClick={add}>
-            Add a card
-          </button>{' '}
-          <button
-            type="button"
-            className="button small danger"
-            hidden={selected.length === 0}
-            onClick={() => board.actions.remove(selected.map(({ id }) => id))}
-          >
-            Delete
-          </button>
-        </Panel>
-        <Cursors board={board} />
-      </ReactFlow>
+      <ActionsContext value={board.actions}>
+        <ReactFlow {...SETTINGS} {...flow}>
+          <Background gap={22} size={1.5} />
+          <Controls showInteractive={false} />
+          <Panel position="top-left">
+            <button type="button" className="button small primary" onClick={add}>
+              Add a card
+            </button>{' '}
+            <button
+              type="button"
+              className="button small danger"
+              hidden={selected.length === 0}
+              onClick={() => board.actions.remove(selected.map(({ id }) => id))}
+            >
+              Delete
+            </button>
+          </Panel>
+          <Cursors board={board} />
+        </ReactFlow>
+      </ActionsContext>
     </div>
   );
 }

@@ -1,18 +1,21 @@
-import { usePresence } from '@doyen/react';
 import { Handle, type Node, type NodeProps, NodeToolbar, Position } from '@xyflow/react';
-import { useState } from 'react';
+import { createContext, use, useState } from 'react';
 import { colorOf } from './people.tsx';
 import type { Board } from './use-flow.ts';
 
+/** Only the actions, which do not change. With the whole board, every call would rerender every card. */
+export const ActionsContext = createContext<Board['actions'] | null>(null);
+
 export function Card({
   id,
-  data: { title, board },
-}: NodeProps<Node<{ title: string; board: Board }>>) {
+  selected,
+  data: { title, holder },
+}: NodeProps<Node<{ title: string; holder?: string }>>) {
+  const actions = use(ActionsContext);
   const [isEditing, setEditing] = useState(false);
-  const holder = usePresence(board, (all) => all.find(({ value }) => value.drag[id])?.value.name);
   const finish = (edited?: string) => {
     setEditing(false);
-    if (edited) void board.actions.rename({ id, title: edited });
+    if (edited) void actions?.rename({ id, title: edited });
   };
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: A shortcut for the Rename button.
@@ -25,11 +28,14 @@ export function Card({
       <Handle type="target" position={Position.Top} />
       {isEditing ? <TitleInput title={title} onFinish={finish} /> : title}
       <Handle type="source" position={Position.Bottom} />
-      <NodeToolbar>
-        <button type="button" className="button small nokey" onClick={() => setEditing(true)}>
-          Rename
-        </button>
-      </NodeToolbar>
+      {/* Even a hidden toolbar does work in every frame of a drag. */}
+      {selected && (
+        <NodeToolbar>
+          <button type="button" className="button small nokey" onClick={() => setEditing(true)}>
+            Rename
+          </button>
+        </NodeToolbar>
+      )}
     </div>
   );
 }

@@ -6,35 +6,57 @@ import {
   type ReactFlowProps,
   useReactFlow,
 } from '@xyflow/react';
-import { useState } from 'react';
+import { useMemo, useState } from 'react';
 import type { joinBoard } from './board.ts';
-import type { Positions } from './model.ts';
+import type { Card, Edge, Positions } from './model.ts';
 
 export type Board = RoomSnapshot<Awaited<ReturnType<typeof joinBoard>>>;
 /** What React Flow needs to remember about a card or an edge, and other people do not. */
 type Local = Pick<Node, 'selected' | 'measured'>;
+type Locals = Record<string, Local>;
+
+const toNode = (id: string, data: Card): Node => ({
+  id,
+  type: 'card',
+  data,
+  position: data.position,
+});
+const toEdge = (id: string, edge: Edge) => ({ id, ...edge });
 
 /** Connects a room to React Flow. Returns the props for `<ReactFlow>`. */
 export function useFlow(board: Board): ReactFlowProps {
   const { preview, actions, presence } = board;
   const { screenToFlowPosition } = useReactFlow();
-  const [local, setLocal] = useState<Record<string, Local>>({});
+  const [local, setLocal] = useState<Locals>({});
   const [ownDrag, setOwnDrag] = useState<Positions>({});
-  // Compared by content, or every cursor movement would rerender the cards.
-  const drags = usePresence(board, (all) => all.map(({ value }) => value.drag), isSame);
-  const dragged: Positions = Object.assign({}, ...drags, ownDrag);
-  const remember = (id: string, fields: Local) =>
-    setLocal((all) => ({ ...all, [id]: { ...all[id], ...fields } }));
+  const nodes = useItems(preview.cards, local, toNode);
+  const edges = useItems(preview.edges, local, toEdge);
+  // Compared by content, or every cursor movement would rerender the canvas.
+  const others = usePresence(
+    board,
+    (all) => all.map(({ value: { name, drag } }) => ({ name, drag })),
+    isSame,
+  );
+  const dragged: Positions = Object.assign({}, ...others.map(({ drag }) => drag), ownDrag);
+
+  function withDrag(node: Node): Node {
+    const position = dragged[node.id];
+    if (!position) return node;
+    const holder = others.find(({ drag }) => drag[node.id])?.name;
+    return { ...node, position, data: { ...node.data, holder } };
+  }
 
   function onChange(changes: NodeChangeset | EdgeChangeset) {
+    const changed: Locals = {};
     const drag: Positions = {};
     const drop: Positions = {};
     for (const change of changes) {
-      if (change.type === 'select') remember(change.id, { selected: change.selected });
-      if (change.type === 'dimensions') remember(change.id, { measured: { ...change.dimensions } });
+      if (change.type === 'select') changed[change.id] = { selected: change.selected };
+      if (change.type === 'dimensions') changed[change.id] = { measured: { ...change.dimensions } };
       if (change.type === 'position' && change.position)
         (change.dragging ? drag : drop)[change.id] = change.position;
     }
+    if (!isEmpty(changed)) setLocal((all) => merge(all, changed));
     if (isEmpty(drag) && isEmpty(drop)) return;
     setOwnDrag(drag);
     if (isEmpty(drop)) return presence.update({ drag });
@@ -46,11 +68,8 @@ export function useFlow(board: Board): ReactFlowProps {
   }
 
   return {
-    nodes: Object.entries(preview.cards).map(([id, { title, position }]) => {
-      const data = { title, board };
-      return { id, type: 'card', data, position: dragged[id] ?? position, ...local[id] };
-    }),
-    edges: Object.entries(preview.edges).map(([id, edge]) => ({ id, ...edge, ...local[id] })),
+    nodes: nodes.map(withDrag),
+    edges,
     onNodesChange: onChange,
     onEdgesChange: onChange,
     onConnect: ({ source, target }) => actions.connect({ source, target }),
@@ -61,5 +80,34 @@ export function useFlow(board: Board): ReactFlowProps {
   };
 }
 
-const isEmpty = (positions: Positions) => Object.keys(positions).length === 0;
+/**
+ * Converts cards or edges for React Flow, which rerenders every item that is a new object.
+ * An action copies only what it changes, so the other values find their items in the cache.
+ */
+function useItems<Value extends object, Item>(
+  values: Record<string, Value>,
+  local: Locals,
+  convert: (id: string, value: Value) => Item,
+): Item[] {
+  const [cache] = useState(() => new WeakMap<Value, { item: Item; fields: Local | undefined }>());
+  return useMemo(
+    () =>
+      Object.entries(values).map(([id, value]) => {
+        const known = cache.get(value);
+        if (known && known.fields === local[id]) return known.item;
+        const item = { ...convert(id, value), ...local[id] };
+        cache.set(value, { item, fields: local[id] });
+        return item;
+      }),
+    [values, local, convert, cache],
+  );
+}
+
+function merge(all: Locals, changed: Locals): Locals {
+  const next = { ...all };
+  for (const id in changed) next[id] = { ...all[id], ...changed[id] };
+  return next;
+}
+
+const isEmpty = (items: object) => Object.keys(items).length === 0;
 const isSame = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
