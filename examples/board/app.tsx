@@ -6,11 +6,28 @@ import { joinBoard } from './board.ts';
 import { Canvas } from './canvas.tsx';
 import type { Options } from './model.ts';
 import { People } from './people.tsx';
+import { loadName } from './saved-name.ts';
 import type { Board } from './use-flow.ts';
 
-export type AppProps = Omit<Options, 'cluster'> & { name: string; invitation: string };
+export type AppProps = Omit<Options, 'cluster'> & { name: string; invitation?: string };
 
-export function App({ name, invitation, ...settings }: AppProps) {
+/** Closing unmounts the board, which leaves the room. The rest of the page keeps running. */
+export function App(props: AppProps) {
+  const [isClosed, setClosed] = useState(false);
+  const name = loadName() ?? props.name;
+  if (!isClosed) return <OpenBoard {...props} name={name} onClose={() => setClosed(true)} />;
+  return (
+    <div className="card notice" role="status">
+      <h2>{name} has left</h2>
+      <p className="quiet">Anyone who is still here carries on with a new host.</p>
+      <button type="button" className="button primary" onClick={() => setClosed(false)}>
+        Rejoin
+      </button>
+    </div>
+  );
+}
+
+function OpenBoard({ name, invitation, onClose, ...settings }: AppProps & { onClose: () => void }) {
   const board = useRoom('board', (options) => joinBoard({ ...settings, ...options }, name));
   if (!board?.preview.isSeeded) return <Waiting board={board} />;
   return (
@@ -27,8 +44,13 @@ export function App({ name, invitation, ...settings }: AppProps) {
           <Canvas board={board} />
         </ReactFlowProvider>
       </section>
-      <Invitation link={invitation} />
-      <Controls node={board.room.node} hint="Add a person first. The board survives all three." />
+      <Controls
+        node={board.room.node}
+        self="This device"
+        hint="The board survives all three."
+        onClose={onClose}
+      />
+      {invitation && <Invitation link={invitation} />}
     </>
   );
 }

@@ -1,9 +1,13 @@
-export const loadName = () => withStorage((storage) => storage.getItem('board-name'));
+/** With `?player=`, a page has its own user, name and saved copy, like another device. */
+export const player = new URLSearchParams(location.search).get('player');
 
-export const saveName = (name: string) =>
-  withStorage((storage) => storage.setItem('board-name', name));
+const KEY = `board-name/${player ?? ''}`;
 
-function withStorage<Result>(use: (storage: Storage) => Result): Result | null {
+export const loadName = () => withStorage((storage) => storage.getItem(KEY));
+
+export const saveName = (name: string) => withStorage((storage) => storage.setItem(KEY, name));
+
+export function withStorage<Result>(use: (storage: Storage) => Result): Result | null {
   try {
     return use(sessionStorage);
   } catch {

@@ -5,23 +5,32 @@ import type { DoyenNode } from '@doyen/room';
 import { type ReactNode, useEffect, useState } from 'react';
 import { network } from '../seats/offline-switch.ts';
 
-export function Controls({ node, hint }: { node: DoyenNode; hint: string }) {
+interface ControlsProps {
+  node: DoyenNode;
+  hint: string;
+  /** What to call this member. */
+  self?: string;
+  /** Closes this member. By default, it leaves the page. */
+  onClose?: () => void;
+}
+
+export function Controls({ node, hint, self = 'This tab', onClose = close }: ControlsProps) {
   const host = useLeader(node);
   const [isOffline, setOffline] = useState(network.isOffline);
-  useEffect(() => obey(node), [node]);
+  useEffect(() => obey(node, onClose), [node, onClose]);
   const toggle = () => {
     network.isOffline = !isOffline;
     setOffline(!isOffline);
   };
   const closeHost = () => {
-    if (host?.id === node.id) close();
+    if (host?.id === node.id) onClose();
     else if (host) node.channel('close').send(host.id, new Uint8Array());
   };
   const reloadEveryone = () => {
     node.channel('reload').broadcast(new Uint8Array());
     reload();
   };
-  const role = host?.id === node.id ? 'This tab is the host' : 'This tab is a guest';
+  const role = host?.id === node.id ? `${self} is the host` : `${self} is a guest`;
   return (
     <section className="card faults" aria-labelledby="faults-title">
       <h2 id="faults-title">
@@ -50,7 +59,7 @@ export function Controls({ node, hint }: { node: DoyenNode; hint: string }) {
       </p>
       <p className="quiet">
         {isOffline
-          ? 'This tab is offline. Keep going: it carries on alone within about 20 seconds, and its changes merge when it returns.'
+          ? `${self} is offline. Keep going: it carries on alone within about 20 seconds, and its changes merge when it returns.`
           : hint}
       </p>
     </section>
@@ -73,9 +82,9 @@ export function UnlessClosed({ children }: { children: ReactNode }) {
 }
 
 /** Follows other tabs' orders. Returns a function that stops. */
-function obey(node: DoyenNode): () => void {
+function obey(node: DoyenNode, onClose: () => void): () => void {
   const mounted = new AbortController();
-  node.channel('close').addEventListener('message', close, { signal: mounted.signal });
+  node.channel('close').addEventListener('message', onClose, { signal: mounted.signal });
   node.channel('reload').addEventListener('message', reload, { signal: mounted.signal });
   return () => mounted.abort();
 }
