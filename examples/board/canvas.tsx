@@ -1,5 +1,13 @@
-import { Background, Controls, MarkerType, Panel, ReactFlow, useReactFlow } from '@xyflow/react';
-import { useRef } from 'react';
+import {
+  Background,
+  Controls,
+  MarkerType,
+  Panel,
+  ReactFlow,
+  useReactFlow,
+  useViewportStore,
+} from '@xyflow/react';
+import { useEffect, useRef } from 'react';
 import { ActionsContext, Card } from './card.tsx';
 import { Cursors } from './people.tsx';
 import { type Board, useFlow } from './use-flow.ts';
@@ -18,7 +26,12 @@ const SETTINGS = {
 
 export function Canvas({ board }: { board: Board }) {
   const flow = useFlow(board);
-  const { screenToFlowPosition } = useReactFlow();
+  const { screenToFlowPosition, fitView } = useReactFlow();
+  const width = useViewportStore((state) => state.width);
+  // A canvas that gets narrower would otherwise leave the cards outside of it.
+  useEffect(() => {
+    if (width > 0) void fitView(SETTINGS.fitViewOptions);
+  }, [width, fitView]);
   const frame = useRef<HTMLDivElement>(null);
   const selected = [...(flow.nodes ?? []), ...(flow.edges ?? [])].filter((item) => item.selected);
   const add = () => {
