@@ -1,5 +1,5 @@
 import { createSecret } from '@doyen/webrtc';
-import type { BrowserContext, Locator, Page } from '@playwright/test';
+import type { BrowserContext, FrameLocator, Locator, Page } from '@playwright/test';
 import { expectAccessible } from './accessibility.ts';
 import { test as base, expect } from './browsers.ts';
 
@@ -12,11 +12,15 @@ interface Fixtures {
   home: string;
 }
 
+/** A page, or the second person's part of one. */
+type View = Page | FrameLocator;
+
 const test = base.extend<Fixtures>({
   device: async ({ browser }, use) => {
     const contexts: BrowserContext[] = [];
     const errors: Error[] = [];
     await use(async () => {
+      // Too narrow for the second person.
       const context = await browser.newContext({ viewport: { width: 1100, height: 800 } });
       contexts.push(context);
       context.on('weberror', (event) => errors.push(event.error()));
@@ -42,17 +46,17 @@ const test = base.extend<Fixtures>({
   },
 });
 
-const click = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
-const shows = (page: Page, text: string) =>
+const click = (page: View, name: string) => page.getByRole('button', { name, exact: true }).click();
+const shows = (page: View, text: string) =>
   expect(page.locator('.sheet header')).toContainText(text);
-const card = (page: Page, hasText: string) => page.locator('.react-flow__node', { hasText });
+const card = (page: View, hasText: string) => page.locator('.react-flow__node', { hasText });
 const place = (target: Locator) => target.evaluate(({ style }) => style.transform);
-const layout = (page: Page) =>
+const layout = (page: View) =>
   page
     .locator('.react-flow__node')
     .evaluateAll((all) => all.map((each) => `${each.textContent} ${each.style.transform}`).sort());
 
-async function agree(a: Page, b: Page): Promise<void> {
+async function agree(a: View, b: View): Promise<void> {
   await expect(async () => expect(await layout(a)).toEqual(await layout(b))).toPass();
 }
 
@@ -107,6 +111,92 @@ async function openDuplicate(page: Page, link: string): Promise<void> {
   await page.goto(link);
 }
 
+/** Returns a function that lists the cards and arrows that have rerendered since this call. */
+async function watchRenders(page: Page): Promise<() => Promise<string[]>> {
+  const watcher = await page.evaluateHandle(() => {
+    // React stores an element's props on it, and each render creates new ones.
+    const propsOf = (element: Element) =>
+      Object.entries(element).find(([key]) => key.startsWith('__reactProps'))?.[1];
+    const items = [...document.querySelectorAll('.note, .react-flow__edge')];
+    const before = items.map(propsOf);
+    return () =>
+      items
+        .filter((item, index) => propsOf(item) !== before[index])
+        .map((item) => item.closest('[data-id]')?.getAttribute('data-id') ?? '');
+  });
+  return () => watcher.evaluate((list) => list().sort());
+}
+
+test('a wide window shows two people, who are separate members', async ({ device, home }) => {
+  const ada = await device();
+  const leo = ada.frameLocator('iframe');
+  await ada.setViewportSize({ width: 1366, height: 768 });
+  await ada.goto(home);
+  for (const view of [ada, leo]) {
+    await shows(view, '4 cards, 3 arrows · Saved · Connected');
+    await expect(view.locator('.people li')).toHaveCount(2);
+    for (const note of await view.locator('.note').all())
+      await expect(note).toBeInViewport({ ratio: 0.99 });
+  }
+  expect(await ada.evaluate(() => document.documentElement.scrollHeight)).toBe(768);
+  await expectAccessible(ada);
+
+  await hold(ada, 'Sketch', 200, 400);
+  await expect(leo.locator('[data-holder=Ada]')).toHaveText('Sketch it');
+  await expect(leo.locator('.cursor')).toHaveText(['Ada']);
+  await ada.mouse.up();
+  // Ada's card is still selected, and must survive Leo's key.
+  await card(leo, 'Launch').click();
+  await expect(ada.locator('.cursor')).toHaveText(['Leo']);
+  await ada.keyboard.press('Backspace', { delay: 50 });
+  await shows(ada, '3 cards, 2 arrows · Saved');
+  await expect(ada.locator('.react-flow__node.selected')).toHaveText('Sketch it');
+
+  await click(leo, 'Go offline');
+  await click(leo, 'Add a card');
+  await shows(leo, '4 cards');
+  await shows(ada, '3 cards');
+  await click(leo, 'Go back online');
+  for (const view of [ada, leo]) await shows(view, '4 cards, 2 arrows · Saved · Connected');
+
+  // A drag that ends over the other person's board still ends.
+  await hold(ada, 'Build', 900, 400);
+  await expect(leo.locator('[data-holder=Ada]')).toHaveText('Build it');
+  await ada.mouse.up();
+  await expect(leo.locator('[data-holder]')).toHaveCount(0);
+
+  await leo.getByLabel('Your name').fill('Max');
+  await ada.reload();
+  await expect(ada.getByLabel('Your name')).toHaveValue('Ada');
+  await shows(ada, 'Max');
+  for (const view of [ada, leo]) await shows(view, '4 cards, 2 arrows · Saved · Connected');
+
+  // Either may be the host by now, and the second round closes the other.
+  for (let round = 0; round < 2; round += 1) {
+    await expect(leo.locator('.badge.leader')).toBeVisible();
+    const isAdaHost = await leo.getByText('This device is a guest').isVisible();
+    const [host, guest] = isAdaHost ? [ada, leo] : [leo, ada];
+    await click(guest, 'Close the host');
+    await expect(guest.locator('.people li')).toHaveText(['Host']);
+    await click(guest, 'Add a card');
+    await click(host, 'Rejoin');
+    await shows(host, `${5 + round} cards, 2 arrows · Saved · Connected`);
+  }
+
+  const invitee = await device();
+  await invitee.setViewportSize({ width: 1366, height: 768 });
+  await invitee.goto(ada.url());
+  await expect(invitee.locator('.people li')).toHaveCount(3);
+  await expect(invitee.locator('iframe')).toHaveCount(0);
+
+  await ada.setViewportSize({ width: 390, height: 844 });
+  await expect(ada.locator('.people li')).toHaveCount(2);
+  await expect(ada.locator('.canvas')).toBeInViewport({ ratio: 0.9 });
+  await ada.setViewportSize({ width: 1366, height: 768 });
+  await shows(invitee, 'Max');
+  await agree(ada, leo);
+});
+
 test('cursors and drags are live, and a drag outlives the host', async ({ join }) => {
   const [ada, bob, eve] = [await join('Ada'), await join('Bob'), await join('Eve')];
   await shows(eve, 'Ada Host');
@@ -145,6 +235,18 @@ test('a drag of 150 cards is too large for presence, and is still saved', async 
   });
   const added = card(ada, 'New card');
   await expect(added).toHaveCount(150);
+
+  // From the selection to the drop, one card's drag rerenders only that card and its arrow.
+  for (const page of [ada, bob]) await shows(page, '154 cards, 3 arrows · Saved');
+  await agree(ada, bob);
+  const renders = [await watchRenders(ada), await watchRenders(bob)];
+  await hold(ada, 'Launch', 800, 500);
+  await expect(bob.locator('[data-holder=Ada]')).toHaveText('Launch');
+  await ada.mouse.up();
+  await expect(bob.locator('[data-holder]')).toHaveCount(0);
+  for (const list of renders) expect(await list()).toEqual(['build>launch', 'launch']);
+  await ada.keyboard.press('Escape');
+
   // Most cards are off the screen, where the mouse cannot reach them.
   await ada.keyboard.down('ControlOrMeta');
   await added.evaluateAll((all: HTMLElement[]) => {
@@ -235,9 +337,15 @@ test('the board takes keys, survives a reload, fits a phone and is accessible', 
   expect(await ada.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
 });
 
-test('a truncated invitation to a board says so', async ({ page, demo }) => {
+test('a truncated invitation to a board says so, and offers a new board', async ({
+  page,
+  demo,
+}) => {
   await page.goto(`http://localhost:${demo.port}/board.html#${'a'.repeat(30)}`);
-  await expect(page.getByRole('main')).toContainText('truncated');
+  await expect(page.getByRole('main')).toContainText('link is incomplete', { useInnerText: true });
+  await expectAccessible(page);
+  await page.getByRole('link', { name: 'Start a new board' }).click();
+  await shows(page, '4 cards, 3 arrows · Saved');
 });
 
 test('an invitee waits while nobody is online, also on a later visit, and changes nothing', async ({

@@ -1,23 +1,57 @@
 import { boardSecret } from '../../examples/board/board.ts';
 import { mount } from '../../examples/board/main.tsx';
+import { withStorage } from '../../examples/board/saved-name.ts';
 import { socketUrl } from './address.ts';
 import { nameOf } from './name.ts';
 import { byId } from './view/element.ts';
 import { inviteAsNewPlayer } from './view/masthead.ts';
 import { linkForOthers } from './view/private-room.ts';
 
-try {
-  const secret = boardSecret();
+const isNew = !location.hash;
+const secret = readSecret();
+if (secret) {
+  // Remembered per tab, and not in the URL, so that whoever is sent the address is one more person.
+  if (isNew) withStorage((storage) => storage.setItem(`started/${secret}`, 'yes'));
+  const isCreator = isNew || withStorage((storage) => storage.getItem(`started/${secret}`));
   // Not nameLinks(): the other pages would take the secret for a name, and send it to the server.
   inviteAsNewPlayer();
-  const invitation = new URL(await linkForOthers());
+  // If the server has gone, a saved board should still open.
+  const invitation = new URL(await linkForOthers().catch(() => location.href));
   invitation.search = '';
+  if (isCreator) addGuestWhileWide(secret);
   mount(byId('board'), {
     secret,
     signaling: socketUrl(new URL(location.href), 'v1'),
-    name: nameOf(String(Math.random())),
+    name: isCreator ? 'Ada' : nameOf(String(Math.random())),
     invitation: invitation.href,
   });
-} catch (error) {
-  byId('board').textContent = (error as Error).message;
+}
+
+function readSecret(): string | null {
+  try {
+    return boardSecret();
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    byId('bad-link').hidden = false;
+    byId('another-tab').hidden = true;
+    return null;
+  }
+}
+
+/**
+ * Shows a second person beside the first. In one document, the two would share React Flow's key
+ * listeners, the room of `useRoom()` and the offline switch, so the second one gets an iframe.
+ */
+function addGuestWhileWide(secret: string): void {
+  const frame = document.createElement('iframe');
+  frame.title = 'The second person';
+  frame.src = `./board-guest.html?player=guest#${secret}`;
+  const wide = matchMedia('(min-width: 1120px)');
+  const update = () => {
+    document.body.classList.toggle('pair', wide.matches);
+    if (wide.matches) byId('board').after(frame);
+    else frame.remove();
+  };
+  wide.addEventListener('change', update);
+  update();
 }

@@ -1,0 +1,9 @@
+import { mount } from '../../examples/board/main.tsx';
+import { socketUrl } from './address.ts';
+import { byId } from './view/element.ts';
+
+mount(byId('board'), {
+  secret: location.hash.slice(1),
+  signaling: socketUrl(new URL(location.href), 'v1'),
+  name: 'Leo',
+});
