@@ -84,7 +84,7 @@ export function useFlow(board: Board): ReactFlowProps {
  * Converts cards or edges for React Flow, which rerenders every item that is a new object.
  * An action copies only what it changes, so the other values find their items in the cache.
  */
-function useItems<Value extends object, Item>(
+function useItems<Value extends object, Item extends { id: string }>(
   values: Record<string, Value>,
   local: Locals,
   convert: (id: string, value: Value) => Item,
@@ -94,7 +94,7 @@ function useItems<Value extends object, Item>(
     () =>
       Object.entries(values).map(([id, value]) => {
         const known = cache.get(value);
-        if (known && known.fields === local[id]) return known.item;
+        if (known?.item.id === id && known.fields === local[id]) return known.item;
         const item = { ...convert(id, value), ...local[id] };
         cache.set(value, { item, fields: local[id] });
         return item;
