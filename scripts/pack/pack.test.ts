@@ -91,6 +91,7 @@ describe('a blank project', () => {
     // The examples leave these to the application.
     const app = `declare const url: string;
       declare const button: HTMLButtonElement;
+      declare const output: HTMLOutputElement;
       declare function refetch(): void;
       declare function render(value: unknown): void;
       declare function checkMail(signal: AbortSignal): Promise<void>;`;
@@ -219,6 +220,7 @@ describe('a blank project that installs a room, as `npm run pack` says', () => {
     const imported = Object.values(sources).flatMap((source) => source.match(/@doyen\/\w+/g));
     expect(new Set(imported)).toEqual(new Set(['@doyen/room']));
     const app = `declare const button: HTMLButtonElement;
+      declare const output: HTMLOutputElement;
       declare function notify(message: string): void;
       declare function render(value: unknown): void;`;
     writeFileSync(path.join(project, 'app.d.ts'), app);

@@ -128,6 +128,15 @@ test('only the home page uses syntax that GitHub cannot render', () => {
   expect(found).toEqual([]);
 });
 
+test('no sample calls alert(), which blocks a leader until it is replaced', () => {
+  const samples = files.filter(
+    (file) => isProduct(file) || /\.(md|tsx|html)$/.test(file) || file.includes('/test/readme/'),
+  );
+  // Matches a call or a callback, but not a role or a mention in prose.
+  const use = /(?<!`)\balert\(|[(,] ?(window\.)?alert\)/;
+  expect(samples.filter((file) => use.test(read(file)))).toEqual([]);
+});
+
 function proseOf(file: string): string {
   return read(file).replace(/```[\s\S]*?```/g, '');
 }

@@ -12,22 +12,24 @@ async function buy() {
 
 Object.assign(globalThis, {
   statuses: new Set(),
-  alerts: [],
+  notices: [],
   button: {},
+  output: {
+    set value(notice) {
+      globalThis.notices.push(notice);
+    },
+  },
   hasCheckedMail: false,
   render: () => globalThis.statuses.add(globalThis.room.status),
-  alert: (message) => globalThis.alerts.push(message),
   checkMail() {
     globalThis.hasCheckedMail = true;
   },
 
-  /** The README's handler passes an error to `alert`, which it looks up during the click. */
+  /** Returns the refusal that the README's handler shows, and takes it out of `notices`. */
   async clickBuy() {
-    const { alert } = globalThis;
-    globalThis.alert = ({ message }) => message;
-    const refusal = globalThis.button.onclick();
-    globalThis.alert = alert;
-    return (await refusal) ?? 'bought';
+    const refusal = await globalThis.button.onclick();
+    globalThis.notices = globalThis.notices.filter((notice) => notice !== refusal);
+    return refusal ?? 'bought';
   },
   startBuying() {
     timer = setInterval(() => purchases.push(buy()), PURCHASE_INTERVAL_MS);

@@ -15,20 +15,26 @@ async function startGame(nodes = ['ann', 'bob', 'eve']) {
   );
   const { code } = await transform(source, { loader: 'ts' });
   const body = `return (async () => { ${code}; return Object.assign(game, { isFree, roll }); })()`;
-  const alert = vi.fn();
+  const notices: string[] = [];
+  const output = {
+    set value(text: string) {
+      if (text) notices.push(text);
+    },
+  };
+  const document = { querySelector: () => output };
   const open = (user: string) => {
     const joinRoom = ({ initial, actions }: { initial: object; actions: Actions<object> }) =>
       replicated(sim.node(user), 'room', initial, { actions, user });
-    return new Function('joinRoom', 'secretFromUrl', 'alert', body)(joinRoom, vi.fn(), alert);
+    return new Function('joinRoom', 'secretFromUrl', 'document', body)(joinRoom, vi.fn(), document);
   };
   const [ann, bob, eve] = await Promise.all(['ann', 'bob', 'eve'].map(open));
   await sim.run(10_000);
   await drive(sim, Promise.all([ann.actions.sit('red'), bob.actions.sit('blue')]));
-  return { sim, ann, bob, eve, alert };
+  return { sim, ann, bob, eve, notices };
 }
 
 test('a roll shows its number immediately, and counts only for its player and turn', async () => {
-  const { sim, ann, bob, eve } = await startGame();
+  const { sim, ann, bob, eve, notices } = await startGame();
   for (const player of [ann, bob, ann, bob]) {
     void player.roll();
     const { preview } = player;
@@ -38,6 +44,8 @@ test('a roll shows its number immediately, and counts only for its player and tu
   expect(eve.value.turn).toBe(4);
   await expect(drive(sim, ann.actions.roll(2))).rejects.toThrow('Not your turn');
   await expect(drive(sim, eve.actions.roll(4))).rejects.toThrow('Not your turn');
+  await drive(sim, bob.roll());
+  expect(notices).toEqual(['Not your turn']);
 });
 
 // If the players make no move, the spectator's history is the longer one, and wins the merge.
@@ -47,7 +55,7 @@ test.each([
   { nodes: ['eve', 'ann', 'bob'], turn: 0 },
   { nodes: ['eve', 'ann', 'bob'], turn: 1 },
 ])('an offline spectator unseats nobody (host $nodes.0, $turn moves)', async ({ nodes, turn }) => {
-  const { sim, ann, bob, eve, alert } = await startGame(nodes);
+  const { sim, ann, bob, eve, notices } = await startGame(nodes);
   sim.net.partition([['ann', 'bob'], ['eve']]);
   if (turn > 0) void ann.roll();
   // She also clicks while she has noticed the loss of only one player.
@@ -61,7 +69,7 @@ test.each([
   await sim.run(30_000);
   expect(await Promise.all(clicks)).toContain('Error: Wait for the others');
   for (const { value } of [ann, bob, eve]) expect(value).toMatchObject({ seats: SEATS, turn });
-  expect(alert).not.toHaveBeenCalled();
+  expect(notices).toEqual([]);
 });
 
 test.each(['leave', 'crash'] as const)("a player's seat can be taken after a %s", async (end) => {

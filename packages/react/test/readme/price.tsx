@@ -1,5 +1,6 @@
 import { shared } from '@doyen/core/shared';
 import { useShared } from '@doyen/react';
+import { useState } from 'react';
 
 export const price = shared(
   'price',
@@ -16,10 +17,18 @@ export const price = shared(
 
 export function Price() {
   const { api, value, error } = useShared(price); // runs in every tab
+  const [notice, setNotice] = useState('');
+  const buy = () => {
+    setNotice('');
+    api.buy(1).catch(({ message }) => setNotice(message));
+  };
   if (error) return <p role="alert">Prices are unavailable. Reconnecting…</p>;
   return (
-    <button type="button" onClick={() => api.buy(1).catch(alert)}>
-      Buy at {value}
-    </button>
+    <>
+      <button type="button" onClick={buy}>
+        Buy at {value}
+      </button>
+      <output>{notice}</output>
+    </>
   );
 }

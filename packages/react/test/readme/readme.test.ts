@@ -1,8 +1,11 @@
 // @vitest-environment jsdom
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { configure } from '@testing-library/react';
-import { expect, test } from 'vitest';
+import { fakeTabs } from '@doyen/core/testing';
+import { configure, fireEvent, render, screen } from '@testing-library/react';
+import { createElement } from 'react';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { Price, price } from './price.tsx';
 import './likes-test.tsx';
 import './price-test.tsx';
 
@@ -12,4 +15,16 @@ const read = (path: string) => readFileSync(join(import.meta.dirname, path), 'ut
 
 test('the README shows price.tsx verbatim', () => {
   expect(read('../../README.md')).toContain(read('price.tsx'));
+});
+
+test('price.tsx shows why a purchase failed, until the next one', async () => {
+  const tabs = fakeTabs();
+  onTestFinished(tabs.close);
+  const buy = vi.fn().mockRejectedValueOnce(new Error('Sold out'));
+  tabs.stub(price, () => ({ buy }));
+  render(createElement(Price));
+  fireEvent.click(screen.getByRole('button'));
+  const notice = await screen.findByText('Sold out');
+  fireEvent.click(screen.getByRole('button'));
+  expect(notice.textContent).toBe('');
 });

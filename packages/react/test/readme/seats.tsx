@@ -1,7 +1,7 @@
 import type { DoyenNode } from '@doyen/core';
 import { replicated } from '@doyen/core/replicated';
 import { useNode, useReplicated, useReplicatedReady } from '@doyen/react';
-import { useMemo } from 'react';
+import { useMemo, useState } from 'react';
 
 const initial: { sold: Record<string, string> } = { sold: {} };
 
@@ -24,10 +24,18 @@ function useSeats() {
 function Seat({ id }: { id: string }) {
   const seats = useSeats();
   const isSold = useReplicated(seats, ({ sold }) => id in sold); // rerenders only for this seat
+  const [notice, setNotice] = useState('');
+  const buy = () => {
+    setNotice('');
+    seats?.actions.buy(id).catch(({ message }) => setNotice(message));
+  };
   return (
-    <button type="button" disabled={isSold} onClick={() => seats?.actions.buy(id).catch(alert)}>
-      {id} is {isSold ? 'sold' : 'free'}
-    </button>
+    <p>
+      <button type="button" disabled={isSold} onClick={buy}>
+        {id} is {isSold ? 'sold' : 'free'}
+      </button>
+      <output>{notice}</output>
+    </p>
   );
 }
 

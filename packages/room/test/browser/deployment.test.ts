@@ -106,7 +106,7 @@ describe.runIf(canCreateNamespaces)("the README's code and command", { timeout: 
       await unlock();
       await expectTogether(host, guest);
       await expect
-        .poll(() => guest.evaluate('alerts'), EVENTUALLY)
+        .poll(() => guest.evaluate('notices'), EVENTUALLY)
         .toEqual(['A purchase has changed. Check your seats.']);
     });
   });

@@ -20,6 +20,5 @@ Object.assign(globalThis, {
   secretFromUrl,
   replicated: replicated.replicated,
   render: show,
-  alert: (error: unknown) => show(String(error)),
   sendReceipt: show,
 });

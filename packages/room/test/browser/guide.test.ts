@@ -37,19 +37,19 @@ const run = async (device: string, ...snippets: string[]) =>
 const lastOutput = (tab: Page) => expect.poll(() => tab.evaluate('app.output.at(-1)'), EVENTUALLY);
 
 const GUIDE = [
-  "document.body.innerHTML = '<input value=A1><button></button><output></output>';",
+  "document.body.innerHTML = '<input value=A1><button></button><output></output><p></p>';",
   guide('// room.ts'),
   guide('// main.ts'),
   "await document.querySelector('button').onclick();",
-  'if (app.output.length === 0) app.output.push(output.value);',
+  'app.output.push(notice.textContent || output.value);',
 ];
 
 test('a seat in the guide stays sold after its buyer has closed', async () => {
   const host = await run('host', ...GUIDE);
   await lastOutput(host).toEqual('Sold: A1');
-  await lastOutput(await run('guest', ...GUIDE)).toBe('Error: Seat taken');
+  await lastOutput(await run('guest', ...GUIDE)).toBe('Seat taken');
   await host.close();
-  await lastOutput(await run('latecomer', ...GUIDE)).toBe('Error: Seat taken');
+  await lastOutput(await run('latecomer', ...GUIDE)).toBe('Seat taken');
 });
 
 test("R34: the guide's list merges separate visits, and tells the author of a conflict", async () => {
@@ -138,7 +138,7 @@ test("the guide's board takes photos that exceed both size limits", async () => 
 
 test("the guide's rooms survive a signaling restart, and a reload of everyone while offline", async () => {
   const app = [
-    "document.body.innerHTML = '<input><button>Buy</button><output></output><progress></progress>';",
+    "document.body.innerHTML = '<input><button>Buy</button><output></output><p></p><progress></progress>';",
     `await Promise.all([(async () => {\n${guide('// room.ts')}\n${guide('// main.ts')}\n})(),`,
     `(async () => {\n${guide('// board.ts')}\nglobalThis.board = board; })()]);`,
   ];

@@ -12,6 +12,10 @@ Object.assign(globalThis, {
   app,
   checkMail,
   button: document.createElement('button'),
-  alert: (notice: unknown) => app.work.push(String(notice)),
+  output: {
+    set value(notice: string) {
+      app.work.push(notice);
+    },
+  },
   render: (value: unknown) => app.rendered.push(value),
 });

@@ -101,7 +101,7 @@ test("the README's room is private to its link, and keeps its seat through a clo
 
   const expectTaken = async (device: Page) => {
     await device.addScriptTag({ content, type: 'module' });
-    await expect.poll(() => workOn(device), EVENTUALLY).toEqual(['Error: Seat taken']);
+    await expect.poll(() => workOn(device), EVENTUALLY).toEqual(['Seat taken']);
     expect(browser.pageErrors).toEqual([]);
     expect(await rendered(device)).toEqual(seats);
   };
