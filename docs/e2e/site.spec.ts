@@ -35,6 +35,9 @@ test('search ranks guides first, and finds API names and error codes', async ({ 
     ['websocket', /^\/docs\/guide\//],
     ['JoinOptions', /\/interfaces\/JoinOptions\.html/],
     ['quorum', /^\/docs\/guide\//],
+    ['undo', /\/editor\.html#undo-and-redo$/],
+    ['cursor', /\/coordinator\.html#live-cursors$/],
+    ['Liveblocks', /\/comparison\.html#liveblocks$/],
     ['transport-failed', /\/errors\.html#transport-failed$/],
   ] as const) {
     await input.fill(query);
