@@ -29,6 +29,13 @@ function nameRepositoryFiles(md: MarkdownRenderer): void {
   });
 }
 
+/** GitHub needs the relative path of a picture in `public/`, but Vite warns unless it is absolute. */
+function rootPublicImages(md: MarkdownRenderer): void {
+  md.core.ruler.before('block', 'public-images', (state) => {
+    state.src = state.src.replace(/]\(\.\.?\/public\//g, '](/');
+  });
+}
+
 /** Shows a list of samples as tabs, including the files that the Markdown only links to. */
 function groupSamples(md: MarkdownRenderer): void {
   md.core.ruler.before('block', 'samples', (state) => {
@@ -42,5 +49,5 @@ function groupSamples(md: MarkdownRenderer): void {
 export const markdown: MarkdownOptions = {
   theme: { light: 'github-light-high-contrast', dark: 'github-dark-default' },
   anchor: { slugify },
-  config: (md) => md.use(nameRepositoryFiles).use(groupSamples),
+  config: (md) => md.use(nameRepositoryFiles).use(rootPublicImages).use(groupSamples),
 };

@@ -6,6 +6,7 @@ const PAGES = [
   './',
   'guide/coordinator.html',
   'reference/errors.html',
+  'reference/api/',
   'reference/api/core/shared/functions/shared.html',
 ];
 
@@ -45,6 +46,28 @@ test('search ranks guides first, and finds API names and error codes', async ({ 
   }
   await first.click();
   await expect(page.locator('#transport-failed + p')).toBeInViewport();
+});
+
+test('the API reference opens on tasks, and still lists every entry point', async ({ page }) => {
+  await open(page, 'reference/api/');
+  const main = page.getByRole('main');
+  await expect(main.locator('h2')).toContainText(['Elect a leader', 'Share across tabs', 'a room']);
+  const entryPoint = main.getByRole('link', { name: '@doyen/yjs/server' });
+  await expect(entryPoint).toBeHidden();
+  await main.getByText('All entry points').click();
+  await expect(entryPoint).toBeVisible();
+  await main.getByRole('table').getByRole('link', { name: 'joinRoom()' }).click();
+  await expect(page.locator('h1')).toContainText('joinRoom');
+});
+
+test('the home page and the editor guide show the board', async ({ page }) => {
+  const board = page.getByRole('img', { name: 'A board of cards' });
+  for (const url of ['./', 'guide/editor.html']) {
+    await open(page, url);
+    await expect(page.getByRole('main')).toContainText('npm start');
+    await expect(board).not.toHaveJSProperty('naturalWidth', 0);
+  }
+  await expect(board).toBeInViewport();
 });
 
 test('the internals name source files instead of linking to them', async ({ page }) => {

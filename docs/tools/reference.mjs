@@ -1,8 +1,10 @@
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Application } from 'typedoc';
 import { root } from '../../scripts/workspace.mjs';
 import { ENTRY_POINTS } from './entry-points.mjs';
+import { referenceIndex } from './reference-index.mjs';
 
 const OPTIONS = {
   name: 'API reference',
@@ -55,4 +57,6 @@ export async function generateReference() {
   }
   await app.generateOutputs(app.converter.convert(entries));
   if (app.logger.hasErrors()) throw new Error('TypeDoc failed. See the errors above.');
+  const index = path.join(OPTIONS.out, 'index.md');
+  writeFileSync(index, referenceIndex(readFileSync(index, 'utf8')));
 }
