@@ -1,5 +1,5 @@
 import type { DoyenNode } from '@doyen/core';
-import { pictureKey, scatteredTiles } from '../rendering/picture.ts';
+import { pictureKey, tileCount } from '../rendering/picture.ts';
 import type { Assignment, Job } from './job.ts';
 
 interface Lease extends Assignment {
@@ -43,7 +43,7 @@ export class Scheduler {
     const { picture, tiles } = this.#job.value;
     const { leases } = this;
     const isFree = (id: number) => !tiles[id] && !leases.some((lease) => lease.tile === id);
-    const tile = scatteredTiles(picture).find(isFree);
+    const tile = Array.from({ length: tileCount(picture) }, (_, id) => id).find(isFree);
     if (tile === undefined) return null;
     const assignment = { picture, tile, epoch: this.#epoch };
     this.#leases = [...leases, { ...assignment, member, expiresAt: this.#job.now + LEASE_MS }];

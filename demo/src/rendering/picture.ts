@@ -51,19 +51,6 @@ export function tileArea(picture: Picture, tile: number): TileArea {
   };
 }
 
-/**
- * Returns all tiles in a scattered order, which spreads expensive regions over time and gives an
- * early preview of the whole picture.
- */
-export function scatteredTiles(picture: Picture): number[] {
-  const tiles = Array.from({ length: tileCount(picture) }, (_, tile) => tile);
-  const rank = (tile: number) => Math.imul(tile + 1, GOLDEN_RATIO_32) >>> 0;
-  return tiles.sort((a, b) => rank(a) - rank(b));
-}
-
-/** 2^32 / φ, the multiplier for Fibonacci hashing. */
-const GOLDEN_RATIO_32 = 0x9e3779b9;
-
 /** Returns a string that uniquely identifies the picture. */
 export function pictureKey(picture: Picture): string {
   const { revision, width, height, tileSize, iterations } = picture;
