@@ -111,7 +111,7 @@ test('Y7: browsers that cannot reach each other sync through the server and show
   const near = await browsers.open(await browsers.launch());
   await expectOneSocket([near], () => demo.sync.counts(room));
   const guest = await browsers.open(far);
-  await expect(guest.page.locator('#problem')).toContainText('no WebRTC');
+  await expect(guest.page.locator('#problem')).toContainText('WebRTC is turned off');
   for (const tab of [near, guest]) {
     await expect.poll(() => tab.sockets()).toBe('2: 1 leader, 1 guest');
     await expect(tab.page.locator('#hint')).toContainText('as guests');

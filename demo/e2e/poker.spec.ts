@@ -22,8 +22,7 @@ test('a round of poker survives an outage, its host and a reload of everyone, an
   const errors: Error[] = [];
   for (const context of contexts) context.on('weberror', (event) => errors.push(event.error()));
   const [ada, bob] = [await contexts[0].newPage(), await contexts[1].newPage()];
-  await ada.goto(`http://localhost:${demo.port}/editor.html#${room}`);
-  await ada.getByRole('link', { name: 'Poker' }).click();
+  await ada.goto(`http://localhost:${demo.port}/poker.html#${room}`);
   await ada.getByLabel('Your name').waitFor();
   await expectAccessible(ada);
   await submit(ada, 'Your name', 'Ada');
@@ -92,7 +91,7 @@ test('a player is shown a call that a merge has rejected', async ({ browser, dem
   }
   await connected(await visit(0));
   const bob = await visit(1);
-  await expect(bob.getByRole('alert')).toContainText('was undone in a merge');
+  await expect(bob.getByRole('alert')).toContainText('One of your changes was undone');
   for (const context of contexts) await context.close();
 });
 

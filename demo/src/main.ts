@@ -4,6 +4,7 @@ import { type Progress, progressOf } from './computation/progress.ts';
 import { networkProblem } from './network-probe.ts';
 import { Page } from './page.ts';
 import { Tab } from './tab.ts';
+import { explain } from './view/explain.ts';
 import { offerPrivateRoom, showRoomLink } from './view/private-room.ts';
 
 declare global {
@@ -29,7 +30,7 @@ async function join(): Promise<void> {
     page.show(tab);
     if (address.secret !== null) void showRoomLink();
   } catch (error) {
-    page.showFailure(error instanceof Error ? error.message : String(error));
+    page.showFailure(explain(error));
   }
 }
 

@@ -1,3 +1,5 @@
+import { NO_WEBRTC } from './view/explain.ts';
+
 /** ICE gathering takes well under a second on a working network. */
 const PROBE_MS = 4_000;
 
@@ -6,7 +8,7 @@ const PROBE_MS = 4_000;
  * only on the default route's interface, and fail silently if there is none.
  */
 export async function networkProblem(): Promise<string | null> {
-  if (typeof RTCPeerConnection === 'undefined') return 'This browser has no WebRTC support.';
+  if (typeof RTCPeerConnection === 'undefined') return NO_WEBRTC;
   const connection = new RTCPeerConnection();
   try {
     connection.createDataChannel('probe');
@@ -19,9 +21,10 @@ export async function networkProblem(): Promise<string | null> {
     });
     await connection.setLocalDescription();
     if (await found) return null;
-    return 'This browser found no network address for WebRTC: the machine has no default route, or a policy forbids it. Other tabs cannot be reached.';
-  } catch (error) {
-    return `WebRTC is unavailable: ${String(error)}`;
+    return 'This browser found no network address for WebRTC, so it cannot reach others. Connect to a network, or turn off what blocks WebRTC.';
+  } catch {
+    // A browser or an extension that blocks WebRTC may throw from any of its methods.
+    return NO_WEBRTC;
   } finally {
     connection.close();
   }

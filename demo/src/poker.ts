@@ -1,16 +1,31 @@
 import { mount } from '../../examples/poker/main.tsx';
 import { nameIn, socketUrl } from './address.ts';
-import { byId } from './view/element.ts';
-import { inviteAsNewPlayer, nameLinks } from './view/masthead.ts';
+import { byId, html } from './view/element.ts';
+import { explain } from './view/explain.ts';
+import { inviteAsNewPlayer } from './view/masthead.ts';
 
 const url = new URL(location.href);
-nameLinks();
 inviteAsNewPlayer();
 // Another fragment is another room.
 addEventListener('hashchange', () => location.reload());
 
 try {
-  mount(byId('poker'), { cluster: `poker-${nameIn(url)}`, signaling: socketUrl(url, 'v1') });
+  mount(
+    byId('poker'),
+    { cluster: `poker-${nameIn(url)}`, signaling: socketUrl(url, 'v1') },
+    showFailure,
+  );
 } catch (error) {
-  byId('poker').textContent = (error as Error).message;
+  showFailure(error);
+}
+
+function showFailure(error: unknown): void {
+  const retry = html(
+    'a',
+    { class: 'button primary', href: './poker.html' },
+    'Open the public room',
+  );
+  byId('poker').replaceChildren(
+    html('p', { class: 'card notice', role: 'alert' }, explain(error), retry),
+  );
 }

@@ -43,6 +43,16 @@ function describeStatus({ status, unreachable, preview, user }: Poker): string {
   return `Cannot reach ${unreachable} ${unreachable === 1 ? 'player' : 'players'}`;
 }
 
+const ERRORS: Record<string, string> = {
+  conflict: 'One of your changes was undone, because someone else changed the same thing.',
+  'room-full': 'This room is full. Try again when someone has left.',
+};
+
+/** The game's own errors have no code, and are written for players. Doyen's are for programmers. */
+function describeError({ code, message }: Error & { code?: string }): string {
+  return code ? (ERRORS[code] ?? 'That could not be saved. Please try again.') : message;
+}
+
 function Status(poker: Poker) {
   const { status, pending, error } = poker;
   return (
@@ -52,7 +62,7 @@ function Status(poker: Poker) {
         <span>{pending > 0 ? `Saving ${pending}…` : 'Nothing pending'}</span>
       </p>
       <p className="error" role="alert">
-        {error?.message}
+        {error && describeError(error)}
       </p>
     </>
   );

@@ -10,9 +10,13 @@ import './poker.css';
  * Renders the app. A browser is one player, unless `?player=` makes this tab another. That player has a
  * separate saved copy, which the same URL finds again.
  */
-export function mount(element: Element, room: { cluster: string; signaling: string }): void {
+export function mount(
+  element: Element,
+  room: { cluster: string; signaling: string },
+  onUncaughtError: (error: unknown) => void,
+): void {
   const user = new URLSearchParams(location.search).get('player');
-  createRoot(element).render(
+  createRoot(element, { onUncaughtError }).render(
     <StrictMode>
       <UnlessClosed>
         <App {...room} {...(user && { user })} wrapTransport={withOfflineSwitch} />

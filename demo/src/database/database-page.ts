@@ -1,6 +1,7 @@
 import type { SharedSnapshot } from '@doyen/core/shared';
 import { Drawing } from '../view/drawing.ts';
 import { byId, setAttributes, setText } from '../view/element.ts';
+import { explain } from '../view/explain.ts';
 import { tabIcon } from '../view/tab-icon.ts';
 import { insertRows, tallyOf } from './insert-run.ts';
 import { ItemTable } from './item-table.ts';
@@ -33,15 +34,15 @@ export function showTable({ api, subscribe, getSnapshot }: Table, killLeader: ()
   for (const id of ['add', 'insert']) byId<HTMLButtonElement>(id).disabled = false;
 }
 
-export function showFailure(headline: string, { message }: Error): void {
+export function showFailure(headline: string, error: unknown): void {
   setText(byId('verdict'), headline);
-  setText(byId('hint'), message);
+  setText(byId('hint'), explain(error));
 }
 
 /** Shows a call's error until the next call. */
 function report(call: Promise<void>): Promise<void> {
   setText(byId('call-error'), '');
-  return call.catch(({ message }: Error) => setText(byId('call-error'), message));
+  return call.catch((error) => setText(byId('call-error'), explain(error)));
 }
 
 function drawState({ status, error, isLeader }: SharedSnapshot<unknown>): void {

@@ -18,12 +18,19 @@ mountDevtools({ target: byId('devtools'), nameOf });
 Object.defineProperty(globalThis, 'doyen', { get: () => sharedNodes()[0] });
 
 try {
-  if (!isSecureContext) throw new Error('The database requires HTTPS or localhost.');
+  if (!isSecureContext)
+    throw new Error(
+      'Browsers keep a database only for localhost and HTTPS. Open this page on the computer that runs the demo.',
+    );
   const name = nameIn(new URL(location.href));
+  // Rejects if storage is blocked, in which case the page would wait for a leader forever.
+  await navigator.storage.getDirectory();
   const table = tables(name);
   const controls = { table: table.api, killLeader: createKillSwitch(name) };
   globalThis.doyenTable = controls;
   showTable(table, () => controls.killLeader());
 } catch (error) {
-  showFailure('This tab could not join.', error as Error);
+  // On a phone, the empty table would push the explanation off the first screen.
+  byId('data').hidden = true;
+  showFailure('This tab could not join.', error);
 }

@@ -1,4 +1,5 @@
 import { networkProblem } from '../network-probe.ts';
+import { explain } from '../view/explain.ts';
 import { readEditorAddress } from './address.ts';
 import { EditorPage } from './editor-page.ts';
 import { Replica } from './replica.ts';
@@ -17,7 +18,7 @@ async function open(): Promise<void> {
     globalThis.doyenText = replica;
     page.show(replica);
   } catch (error) {
-    page.showFailure(error instanceof Error ? error.message : String(error));
+    page.showFailure(explain(error));
   }
 }
 
