@@ -32,5 +32,6 @@ function markup(current: string): string {
     <span class="brand"><svg viewBox="0 0 24 20" aria-hidden="true"><path d="M2 17 0 4l7 5 5-8 5 8 7-5-2 13z" /></svg> Doyen</span>
     <span class="pages">${links.join(' ')}</span>
     <a href="./docs/" target="_blank" rel="noopener">Docs</a>
-  </nav>`;
+  </nav>
+  <script type="module" src="/src/view/last-address.ts"></script>`;
 }

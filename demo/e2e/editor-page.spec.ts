@@ -3,10 +3,7 @@ import { expectAccessible } from './accessibility.ts';
 import { expect, splitEditors, test } from './browsers.ts';
 import { agree } from './tabs.ts';
 
-test('the editor shows the leader, is accessible, fits a phone, and links to the picture page', async ({
-  browsers,
-  room,
-}) => {
+test('the editor shows the leader, is accessible, and fits a phone', async ({ browsers }) => {
   const context = await browsers.launch();
   const tabs = [await browsers.open(context), await browsers.open(context)];
   const { epoch } = await agree(tabs);
@@ -25,12 +22,6 @@ test('the editor shows the leader, is accessible, fits a phone, and links to the
   await expectAccessible(follower.page);
   await follower.page.setViewportSize({ width: 390, height: 844 });
   expect(await follower.page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
-
-  const { page } = follower;
-  await page.getByRole('link', { name: 'Picture' }).click();
-  await expect(page).toHaveURL(new RegExp(`/#${room}$`));
-  await page.getByRole('link', { name: 'Editor' }).click();
-  await expect(page).toHaveURL(browsers.url);
 });
 
 test('the editor works on the dev server', async ({ browsers, room }) => {

@@ -1,11 +1,8 @@
 import { byId } from './element.ts';
 
-/** Copies the URL fragment to the header links so that they keep the room name. */
+/** Makes "Open another tab" open this room. */
 export function nameLinks(): void {
   byId<HTMLAnchorElement>('another-tab').href = location.href;
-  for (const link of document.querySelectorAll<HTMLAnchorElement>('.other-page')) {
-    link.hash = location.hash;
-  }
 }
 
 /** Gives each added tab its own user. The tabs of one browser would otherwise all be the same player. */

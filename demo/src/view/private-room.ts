@@ -15,8 +15,6 @@ export async function showRoomLink(): Promise<void> {
   byId<HTMLInputElement>('room-link').value = link;
   setAttributes(byId('room-offer'), { hidden: true });
   setAttributes(byId('room-entry'), { hidden: false });
-  // The other pages have no private rooms.
-  for (const other of document.querySelectorAll('.other-page')) other.remove();
   // Loaded on demand, because public rooms have no QR code.
   const [{ generate }, { toSvg }] = await Promise.all([
     import('lean-qr'),
