@@ -5,8 +5,8 @@ import { root, tool } from '../scripts/workspace.mjs';
 
 const BUILD_LIMIT_MS = 120_000;
 
-/** A single-tile picture keeps the tabs idle. */
-const IDLE = '?width=16&height=16&tile=16&iterations=1';
+/** A single-tile picture keeps the tabs idle, and without peers they are the only members. */
+const IDLE = '?peers=0&width=16&height=16&tile=16&iterations=1';
 
 /** Builds the demo and serves it with its signaling server on a free port. */
 export async function startSite() {
@@ -19,7 +19,7 @@ export async function startSite() {
   const { startDemo } = await import(pathToFileURL(path.join(root, 'demo/server.mjs')).href);
   const demo = await startDemo({ port: 0 });
   return {
-    url: (cluster) => `http://localhost:${demo.port}/${IDLE}#${cluster}`,
+    url: (cluster) => `http://localhost:${demo.port}/picture.html${IDLE}#${cluster}`,
     close: () => demo.close(),
   };
 }

@@ -3,7 +3,7 @@ import type { Tab } from './tab.ts';
 import { agree, expect, split, type Tabs, test } from './tabs.ts';
 
 /** Takes one tab several seconds, which leaves time to interrupt it. */
-const LONG_WORK = '?picture=small&iterations=10000';
+const LONG_WORK = '?peers=0&picture=small&iterations=10000';
 /** The leader assigns two tiles at a time to each of three tabs. */
 const MAX_IN_FLIGHT = 6;
 
@@ -65,9 +65,9 @@ test('E4, E8: a frozen leader’s late results are rejected and counted in every
 });
 
 test('a late joiner receives the finished tiles and can start a new picture', async ({ tabs }) => {
-  const first = await tabs.open({ query: '?picture=small&iterations=500' });
+  const first = await tabs.open({ query: '?peers=0&picture=small&iterations=500' });
   await first.hasCompleted();
-  const late = await tabs.open({ query: '?picture=large' });
+  const late = await tabs.open({ query: '?peers=0&picture=large' });
   const progress = await late.hasCompleted();
   expect(progress.total).toBe(48);
   await showTheSame([first, late]);

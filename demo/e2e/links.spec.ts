@@ -59,10 +59,10 @@ test('M4: another tab relays for a cut link, and no member is evicted', async ({
   if (!a || !b || !c) throw new Error('three tabs');
   const before = await agree([a, b, c]);
   const id = await b.id();
-  await a.page.locator(`li[data-key="${id}"] button`).click();
+  await a.page.locator(`li[data-key="${id}"]`).getByRole('button', { name: 'link' }).click();
   await expect.poll(() => a.linkTo(id)).toBe('relayed');
   expect(await agree([a, b, c])).toEqual(before);
-  await a.page.locator(`li[data-key="${id}"] button`).click();
+  await a.page.locator(`li[data-key="${id}"]`).getByRole('button', { name: 'link' }).click();
   await expect.poll(() => a.linkTo(id)).toBe('direct');
 });
 
@@ -72,7 +72,10 @@ test('a cut link between the only two tabs shows as unresponsive, not relayed', 
   const [a, b] = await tabs.openMany(2);
   if (!a || !b) throw new Error('two tabs');
   await agree([a, b]);
-  await a.page.locator(`li[data-key="${await b.id()}"] button`).click();
+  await a.page
+    .locator(`li[data-key="${await b.id()}"]`)
+    .getByRole('button', { name: 'link' })
+    .click();
   const row = b.page.locator(`li[data-key="${await a.id()}"] .how`);
   await expect(row).toContainText('not responding');
 });

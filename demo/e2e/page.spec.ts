@@ -3,24 +3,45 @@ import { chromium } from '@playwright/test';
 import { chromiumOptions } from '../../scripts/chromium-options.mjs';
 import { startDemo } from '../server.mjs';
 import { expectAccessible } from './accessibility.ts';
-import { agree, expect, test } from './tabs.ts';
+import { agree, expect, split, test } from './tabs.ts';
 
-test('a visitor can add peers, crash the leader and see its successor without scrolling', async ({
+test('with one tab, “Crash the leader” interrupts a picture, even a finished one, and it continues', async ({
   tabs,
 }) => {
-  const tab = await tabs.open();
-  await agree([tab]);
+  const tab = await tabs.open({ query: '?picture=small&iterations=4000' });
   // What remains of a 1366×768 screen below a browser's toolbars.
   await tab.page.setViewportSize({ width: 1366, height: 650 });
-  await tab.addPeer();
-  await tab.addPeer();
-  for (const id of ['#verdict', '#add-peer', '#crash'])
-    await expect(tab.page.locator(id)).toBeInViewport({ ratio: 1 });
-  await tab.page.click('#crash');
-  await expect(tab.page.locator('#verdict')).toHaveText(
-    /^This tab has crashed\. \w+ \w+ leads now\.$/,
-  );
-  expect(await tab.page.evaluate(() => scrollY)).toBe(0);
+  const self = await tab.id();
+  await expect.poll(() => tab.members()).toHaveLength(3);
+  const { revision } = await tab.hasCompleted();
+  const before = await tab.leadership();
+  expect(before.leader).not.toBe(self);
+  for (const part of ['#crash-leader', '#roster', '#members', '#canvas'])
+    await expect(tab.page.locator(part)).toBeInViewport({ ratio: 1 });
+
+  await tab.page.getByRole('button', { name: 'Crash the leader' }).press('Enter');
+  await tab.hasDone(48, revision + 1);
+  const { leader, epoch } = await tab.leadership();
+  expect([self, before.leader]).not.toContain(leader);
+  const epochs = new Set((await tab.progress()).tiles.map((tile) => tile.epoch));
+  expect(epochs).toEqual(new Set([before.epoch, epoch]));
+  await expect(tab.page.locator('#hint')).toContainText(`Epoch ${epoch} kept`);
+  await expect.poll(() => tab.members()).not.toContain(before.leader);
+  await expect.poll(() => tab.members()).toHaveLength(3);
+});
+
+test('“Crash the leader” reaches a leader in another browser, which joins again', async ({
+  tabs,
+}) => {
+  const all = await tabs.openMany(3, '?peers=0&tile=16&iterations=100000');
+  const before = await agree(all);
+  const { leader, others } = await split(all);
+  await others[0]?.hasDone(1, 1);
+  await others[0]?.click('Crash the leader');
+  await expect.poll(() => leader.id()).not.toBe(before.leader);
+  const hasNewTile = async () =>
+    (await leader.progress()).tiles.some(({ epoch }) => epoch > before.epoch);
+  await expect.poll(hasNewTile).toBe(true);
 });
 
 test('the page is accessible in both color schemes and fits a phone', async ({ tabs }) => {
@@ -52,7 +73,7 @@ test('B6: tabs elect a leader on a LAN address, which is an insecure context', a
     .flatMap((infos) => infos ?? [])
     .find(({ family, internal }) => family === 'IPv4' && !internal)?.address;
   expect(address, 'this machine has an address on a network').toBeDefined();
-  const origin = `http://${address}:${demo.port}/`;
+  const origin = `http://${address}:${demo.port}/picture.html`;
   const both = [await tabs.open({ origin }), await tabs.open({ origin })];
   for (const { page } of both) expect(await page.evaluate(() => isSecureContext)).toBe(false);
   await agree(both);
@@ -64,16 +85,16 @@ test('the page reports that WebRTC has no network route', async ({ tabs }) => {
   const browser = await chromium.launch(chromiumOptions(policy));
   const context = await browser.newContext();
   const tab = await tabs.open({ context });
-  await expect(tab.page.locator('#hint')).toContainText('no network address for WebRTC');
+  await expect(tab.page.locator('#problem')).toContainText('no network address for WebRTC');
   await expect.poll(() => tab.isLeader()).toBe(true);
   await browser.close();
 });
 
 test('the page reports missing WebRTC support and offers a retry', async ({ page, demo }) => {
   await page.addInitScript(() => Reflect.deleteProperty(globalThis, 'RTCPeerConnection'));
-  await page.goto(`http://localhost:${demo.port}/#nobody`);
+  await page.goto(`http://localhost:${demo.port}/picture.html#nobody`);
   await expect(page.getByRole('status')).toHaveText('This tab could not join.');
-  await expect(page.locator('#hint')).toContainText('RTCPeerConnection is not available');
+  await expect(page.locator('#hint')).toContainText('WebRTC is turned off or missing');
   await expect(page.getByRole('button', { name: 'Join again' })).toBeVisible();
 });
 
@@ -84,11 +105,11 @@ test('a tab reports a signaling outage, leads alone, and merges with the others 
   tabs.expectedErrors = /WebSocket connection to/;
   await demo.stopSignaling();
   const first = await tabs.open();
-  await expect(first.page.locator('#hint')).toContainText('Cannot reach ws://');
+  await expect(first.page.locator('#problem')).toContainText('server is not responding');
   await expect.poll(() => first.isLeader()).toBe(true);
   demo.startSignaling();
   await agree([first, await tabs.open()]);
-  await expect(first.page.locator('#hint')).not.toContainText('Cannot reach');
+  await expect(first.page.locator('#problem')).toBeEmpty();
 });
 
 test('the title, roster and history show the leader', async ({ tabs }) => {
@@ -105,7 +126,7 @@ test('the title, roster and history show the leader', async ({ tabs }) => {
 
 test('the picture page works on the dev server', async ({ tabs }) => {
   const demo = await startDemo({ port: 0, dev: true });
-  const origin = `http://localhost:${demo.port}/`;
+  const origin = `http://localhost:${demo.port}/picture.html`;
   const both = [await tabs.open({ origin }), await tabs.open({ origin })];
   await agree(both);
   await both[1]?.hasCompleted();

@@ -4,7 +4,7 @@ import type { Tab } from './tab.ts';
 import { agree, expect, test } from './tabs.ts';
 
 /** Thousands of small tiles, so that the picture outlasts each test. */
-const ENDLESS_WORK = '?tile=16&iterations=100000';
+const ENDLESS_WORK = '?peers=0&tile=16&iterations=100000';
 
 for (const fault of ['Close', 'Crash', 'Hang']) {
   test(`${fault} on a leading peer causes a failover that loses no tile`, async ({ tabs }) => {

@@ -88,7 +88,7 @@ test('a private room links back to the public room', async ({ tabs }) => {
   await makeRoom(host);
   await host.page.getByRole('link', { name: 'Back to the public room' }).click();
   await expect(host.page.getByRole('button', { name: 'Private room' })).toBeVisible();
-  await expect(host.page).toHaveURL(/\/$/);
+  await expect(host.page).toHaveURL(/\/picture\.html$/);
 });
 
 async function expectRefusal(page: Page, url: string, why: string): Promise<void> {
@@ -102,13 +102,13 @@ async function expectRefusal(page: Page, url: string, why: string): Promise<void
 }
 
 test('a malformed private link shows an error and joins no room', async ({ page, demo }) => {
-  const url = `http://localhost:${demo.port}/#private=abc`;
+  const url = `http://localhost:${demo.port}/picture.html#private=abc`;
   await expectRefusal(page, url, 'damaged or incomplete');
 });
 
 for (const name of ['editor', 'database']) {
   test(`the ${name} page rejects a private link`, async ({ page, demo }) => {
     const url = `http://localhost:${demo.port}/${name}.html#private=${createSecret()}`;
-    await expectRefusal(page, url, 'Only the picture demo supports private rooms.');
+    await expectRefusal(page, url, 'only the Picture page has');
   });
 }

@@ -58,8 +58,9 @@ export class Tab {
 
   /** Adds a peer, waits until it is a member, and returns its ID. */
   async addPeer(): Promise<string> {
+    const count = await this.page.locator('[data-peer]').count();
     await this.click('Add a peer');
-    const id = (await this.page.locator('#peers li').last().getAttribute('data-peer')) ?? '';
+    const id = (await this.page.locator('[data-peer]').nth(count).getAttribute('data-peer')) ?? '';
     await expect.poll(() => this.members()).toContain(id);
     return id;
   }

@@ -2,8 +2,8 @@ import { type BrowserContext, test as base, expect } from '@playwright/test';
 import { type DemoServer, startDemo } from '../server.mjs';
 import { type Leadership, Tab } from './tab.ts';
 
-/** A trivial picture, because most tests do not care about the computation. */
-const QUERY = '?picture=small&iterations=20';
+/** A trivial picture, because most tests do not care about the computation, and tabs as the only members. */
+const QUERY = '?peers=0&picture=small&iterations=20';
 
 /** One test's cluster. Each tab has its own browser context, so only WebRTC connects them. */
 export class Tabs {
@@ -105,7 +105,7 @@ export const test = base.extend<{ tabs: Tabs }, { demo: DemoServer }>({
       contexts.push(context);
       return context;
     };
-    const tabs = new Tabs(newContext, `http://localhost:${demo.port}/`, testId);
+    const tabs = new Tabs(newContext, `http://localhost:${demo.port}/picture.html`, testId);
     await use(tabs);
     for (const context of contexts) await context.close();
     expect(tabs.errors).toEqual([]);

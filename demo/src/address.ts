@@ -10,7 +10,12 @@ export interface Address {
   readonly signaling: string;
   /** The picture to start if the cluster has none yet. */
   readonly picture: Picture;
+  /** How many peers the page starts with. */
+  readonly peers: number;
 }
+
+/** With the tab, they make three members, so a majority survives a crash. */
+const DEFAULT_PEERS = 2;
 
 /** Takes one tab a few seconds, which is long enough to test a failover. */
 const SMALL_PICTURE: Picture = { ...LARGE_PICTURE, width: 256, height: 192, tileSize: 32 };
@@ -26,6 +31,7 @@ export function readAddress(url: URL): Address {
     secret,
     signaling: socketUrl(url, 'v1'),
     picture: pictureOf(url.searchParams),
+    peers: Number(/^\d+$/.exec(url.searchParams.get('peers') ?? '')?.[0] ?? DEFAULT_PEERS),
   };
 }
 
@@ -34,7 +40,8 @@ export function readAddress(url: URL): Address {
  * to the server and secrets must not be.
  */
 export function nameIn(url: URL): string {
-  if (secretIn(url) !== null) throw new Error('Only the picture demo supports private rooms.');
+  if (secretIn(url) !== null)
+    throw new Error('This link is for a private room, which only the Picture page has.');
   const name = url.hash.replace(/^#/, '').replace(/[^\w.-]/g, '');
   return name.slice(0, 64) || 'demo';
 }

@@ -1,7 +1,8 @@
 import type { Member } from '@doyen/core';
 import { mountDevtools } from '@doyen/core/devtools';
 import { type Progress, progressOf, type TileRecord } from './computation/progress.ts';
-import { colorOf, colorOfEpoch, nameOf, shortId } from './name.ts';
+import { colorOf, colorOfEpoch, nameOf } from './name.ts';
+import { Peers } from './peers/peers.ts';
 import type { Tab } from './tab.ts';
 import type { ClusterView, MemberView } from './view/cluster-view.ts';
 import { Drawing } from './view/drawing.ts';
@@ -9,8 +10,7 @@ import { byId, html, keyed, setAttributes, setText } from './view/element.ts';
 import { drawTimeline } from './view/history.ts';
 import { MandelbrotCanvas, type Tint } from './view/mandelbrot-canvas.ts';
 import { nameLinks } from './view/masthead.ts';
-import { MemberList } from './view/member-list.ts';
-import { PeerList } from './view/peer-list.ts';
+import { showMembers } from './view/member-list.ts';
 import { RosterPicture } from './view/roster-picture.ts';
 import { tabIcon } from './view/tab-icon.ts';
 import { headlineOf, hintOf, type Situation } from './view/verdict.ts';
@@ -26,19 +26,24 @@ const REFRESH_MS = 1_000;
 export class Page {
   readonly #canvas = new MandelbrotCanvas(byId('canvas'), byId('outlines'));
   readonly #roster = new RosterPicture(byId('roster'));
-  readonly #members = new MemberList(byId('members'), (id) => this.#toggleLink(id));
-  readonly #peers = new PeerList(byId('peers'), byId('add-peer'));
+  readonly #peers = new Peers(() => this.#drawing.soon());
+  readonly #actions: PageActions;
+  #isCrashPending = false;
+  /** The member that “Crash the leader” last hit, from any page. */
+  #victim: string | null = null;
   #unmountDevtools: (() => void) | undefined;
   #tab: Tab | null = null;
   #problem: string | null = null;
   readonly #drawing = new Drawing(() => this.#draw());
 
   constructor(actions: PageActions) {
+    this.#actions = actions;
     nameLinks();
     byId('join-again').addEventListener('click', () => actions.joinAgain());
-    byId('leave').addEventListener('click', () => void this.#tab?.leave());
-    byId('crash').addEventListener('click', () => this.#tab?.crash());
-    byId('freeze').addEventListener('click', () => this.#toggleFreeze());
+    byId('crash-leader').addEventListener('click', () => void this.#crashLeader());
+    byId('add-peer').addEventListener('click', () => {
+      if (this.#tab) this.#peers.add(this.#tab.address);
+    });
     byId('restart').addEventListener('click', () => void this.#tab?.computation.restart());
     for (const radio of document.getElementsByName('tint')) {
       radio.addEventListener('change', () => this.#drawing.now());
@@ -49,6 +54,8 @@ export class Page {
   show(tab: Tab): void {
     this.#tab = tab;
     tab.addEventListener('change', () => this.#drawing.soon());
+    tab.onCrashRequest = (member) => this.#replace(tab, member);
+    void tab.discovered().then(() => this.#peers.fill(tab.address));
     const { job } = tab.computation;
     job.subscribe((value) => {
       this.#canvas.show(value);
@@ -69,6 +76,7 @@ export class Page {
   showFailure(why: string): void {
     setText(byId('verdict'), 'This tab could not join.');
     setText(byId('hint'), why);
+    setAttributes(byId('crash-leader'), { hidden: true });
     setAttributes(byId('join-again'), { hidden: false });
   }
 
@@ -82,33 +90,58 @@ export class Page {
     if (!tab) return;
     const progress = progressOf(tab.computation.job);
     const cluster = clusterOf(tab, progress);
-    const isActive = tab.condition === 'running';
-    const problem = this.#problem ?? (cluster.members.length === 1 ? tab.problem : null);
-    const { leadingPeer } = this.#peers;
-    drawState({ condition: tab.condition, state: tab.node.state, cluster, problem, leadingPeer });
+    const { condition, node } = tab;
+    const peers = this.#peers.all;
+    const isOnlyTab = cluster.members.every(
+      ({ id, isSelf }) => isSelf || peers.some((peer) => peer.id === id),
+    );
+    setText(byId('problem'), this.#problem ?? (isOnlyTab ? tab.problem : null) ?? '');
+    drawState({
+      condition,
+      state: node.state,
+      cluster,
+      progress,
+      leadingPeer: peers.find(({ isLeader }) => isLeader)?.id ?? null,
+      isCrashPending: this.#isCrashPending,
+      hasLeaderCrashed: cluster.leader !== null && cluster.leader === this.#victim,
+    });
     this.#roster.show(cluster);
-    this.#members.show(cluster, isActive);
-    this.#peers.show(isActive ? tab.address : null, cluster.leader);
+    showMembers(byId('members'), cluster, tab, peers);
     this.#drawPicture(tab, progress);
-    drawControls(tab);
+    drawControls(tab, this.#peers);
   }
 
   #drawPicture(tab: Tab, progress: Progress): void {
     const checked = document.querySelector<HTMLInputElement>('input[name="tint"]:checked');
-    const tint = (checked?.value ?? 'member') as Tint;
+    const tint = (checked?.value ?? 'epoch') as Tint;
     this.#canvas.outline(progress.tiles, tab.computation.inFlight, tint);
     drawProgress(progress);
     drawLegend(progress.tiles, tint);
   }
 
-  #toggleLink(id: string): void {
-    if (this.#tab?.isCut(id)) this.#tab.restore(id);
-    else this.#tab?.cut(id);
+  async #crashLeader(): Promise<void> {
+    if (this.#isCrashPending) return;
+    this.#isCrashPending = true;
+    this.#drawing.soon();
+    try {
+      await this.#tab?.crashLeader();
+    } finally {
+      this.#isCrashPending = false;
+    }
   }
 
-  #toggleFreeze(): void {
-    if (this.#tab?.condition === 'frozen') this.#tab.thaw();
-    else this.#tab?.freeze();
+  /** Crashes a member if it runs in this page, and starts another in its place. */
+  #replace(tab: Tab, member: string): void {
+    this.#victim = member;
+    this.#drawing.soon();
+    const peer = this.#peers.all.find(({ id }) => id === member);
+    if (peer) {
+      peer.crash();
+      this.#peers.add(tab.address);
+    } else if (member === tab.node.id && tab.condition === 'running') {
+      tab.crash();
+      this.#actions.joinAgain();
+    }
   }
 }
 
@@ -134,13 +167,11 @@ function shownLink(link: Member['link'], isCut: boolean, hasNeighbor: boolean): 
 }
 
 function drawState(situation: Situation): void {
-  const { cluster, state, condition } = situation;
+  const { cluster, condition } = situation;
   const leads = cluster.leader === cluster.self && condition === 'running';
   setText(byId('verdict'), headlineOf(situation));
   setText(byId('hint'), hintOf(situation));
   setText(byId('epoch'), String(cluster.epoch));
-  setText(byId('self'), `${nameOf(cluster.self)} ${shortId(cluster.self)}`);
-  setText(byId('state'), condition === 'running' ? state : condition);
   setText(byId('member-count'), String(cluster.members.length));
   setAttributes(document.body, { class: `${condition}${leads ? ' leads' : ''}` });
   document.title = `${leads ? '♛ ' : ''}${nameOf(cluster.self)} · epoch ${cluster.epoch} · Doyen`;
@@ -178,10 +209,15 @@ function drawLegend(tiles: readonly TileRecord[], tint: Tint): void {
   });
 }
 
-function drawControls({ condition }: Tab): void {
-  const hasEnded = condition !== 'running' && condition !== 'frozen';
-  for (const id of ['leave', 'crash', 'freeze']) setAttributes(byId(id), { disabled: hasEnded });
-  setAttributes(byId('restart'), { disabled: condition !== 'running' });
+function drawControls({ condition, node }: Tab, peers: Peers): void {
+  const isIdle = condition !== 'running';
+  const hasEnded = isIdle && condition !== 'frozen';
+  // A lone member would take the picture with it.
+  setAttributes(byId('crash-leader'), {
+    disabled: isIdle || node.members.length < 2,
+    hidden: hasEnded,
+  });
+  setAttributes(byId('add-peer'), { disabled: isIdle || peers.isFull });
+  setAttributes(byId('restart'), { disabled: isIdle });
   setAttributes(byId('join-again'), { hidden: !hasEnded });
-  setText(byId('freeze'), condition === 'frozen' ? 'Thaw' : 'Freeze');
 }

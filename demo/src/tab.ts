@@ -1,11 +1,13 @@
-import { combine, type DoyenNode, join, type Transport } from '@doyen/core';
+import { combine, DoyenError, type DoyenNode, join, type Transport } from '@doyen/core';
 import { type FaultyTransport, faults } from '@doyen/core/testing';
 import { broadcastChannel } from '@doyen/core/transport';
 import { webrtc } from '@doyen/webrtc';
 import type { Address } from './address.ts';
 import { Computation } from './computation/computation.ts';
+import { progressOf } from './computation/progress.ts';
 import { PEER_NETWORK } from './peers/peer.ts';
 import { WorkerRenderer } from './rendering/worker-renderer.ts';
+import { explain } from './view/explain.ts';
 
 /** Every condition except `running` and `frozen` is final. */
 export type Condition = 'running' | 'frozen' | 'crashed' | 'left' | 'failed';
@@ -24,12 +26,17 @@ export class Tab extends EventTarget {
   readonly #cuts = new Set<string>();
   /** The node's latest fault or error. Cleared when a member joins. */
   problem: string | null = null;
+  /** Called when a visitor, on any page, asks for a member to crash. */
+  onCrashRequest: ((member: string) => void) | undefined;
 
   static async join(address: Address): Promise<Tab> {
     const transport = faults(
       combine(transportTo(address), broadcastChannel({ name: PEER_NETWORK })),
     );
-    const node = await join({ cluster: address.cluster, transport });
+    // The page draws what this node sees, so the leader that a visitor crashes should be a peer.
+    // The node waits for its peers, and then ranks behind them.
+    const deference = address.peers > 0 && { candidate: false, startedAt: 0 };
+    const node = await join({ cluster: address.cluster, transport, ...deference });
     return new Tab(node, transport, address);
   }
 
@@ -44,6 +51,7 @@ export class Tab extends EventTarget {
       this.#work.signal,
     );
     this.#listen();
+    this.#standIfJoined();
   }
 
   get condition(): Condition {
@@ -53,6 +61,24 @@ export class Tab extends EventTarget {
 
   isCut(member: string): boolean {
     return this.#cuts.has(member);
+  }
+
+  /** Resolves once discovery has ended. A peer that starts earlier would elect itself. */
+  async discovered(): Promise<void> {
+    while (this.node.state === 'joining') {
+      await new Promise((resolve) =>
+        this.node.addEventListener('statechange', resolve, { once: true }),
+      );
+    }
+  }
+
+  /** Asks every page to crash the leader if it is theirs, at a time when there is work to continue. */
+  async crashLeader(): Promise<void> {
+    await this.computation.reachMiddle(this.#work.signal);
+    const leader = this.node.leadership.current?.id;
+    if (!leader || this.condition !== 'running' || !this.#hasCopyBesides(leader)) return;
+    this.node.channel('crash').broadcast(new TextEncoder().encode(leader));
+    this.onCrashRequest?.(leader);
   }
 
   /** Leaves gracefully, which notifies the other members immediately. */
@@ -97,6 +123,21 @@ export class Tab extends EventTarget {
     this.#changed();
   }
 
+  /** After rapid crashes, the replacements may have yet to receive the picture, which would be lost. */
+  #hasCopyBesides(leader: string): boolean {
+    const { job } = this.computation;
+    if (leader !== this.node.id) return job.isReady;
+    const authors = new Set(progressOf(job).tiles.map(({ by }) => by));
+    return this.node.members.some(
+      ({ id, status }) => id !== leader && status === 'alive' && authors.has(id),
+    );
+  }
+
+  #standIfJoined(): void {
+    if (this.node.members.length > 1 && this.condition !== 'crashed')
+      this.node.leadership.setCandidacy(true);
+  }
+
   #stop(): void {
     this.#work.abort();
     this.#renderer.close();
@@ -115,17 +156,21 @@ export class Tab extends EventTarget {
     for (const type of events) this.node.addEventListener(type, changed);
     this.node.leadership.addEventListener('change', changed);
     this.node.addEventListener('statechange', ({ state, error }) => {
-      if (error) this.problem = error.message;
+      if (error) this.problem = explain(error);
       if (state === 'left' || state === 'failed') this.#stop();
       changed();
     });
     this.node.addEventListener('memberjoin', () => {
       this.problem = null;
+      this.#standIfJoined();
     });
-    this.node.addEventListener('fault', ({ code, message }) => {
-      // Expected on a LAN address, where it only delays the detection of a crashed peer.
-      if (code === 'no-web-locks') return;
-      this.problem = `${new Date().toLocaleTimeString([], { hour12: false })}: ${message}`;
+    this.node.channel('crash').addEventListener('message', ({ data }) => {
+      this.onCrashRequest?.(new TextDecoder().decode(data));
+    });
+    this.node.addEventListener('fault', ({ code }) => {
+      // The devtools panel lists every fault. These are the ones that keep other tabs out.
+      if (!/^(signaling|peer)-/.test(code)) return;
+      this.problem = `${new Date().toLocaleTimeString([], { hour12: false })}: ${explain({ code })}`;
       changed();
     });
   }
@@ -140,6 +185,7 @@ function transportTo({ signaling, secret }: Address): Transport {
   try {
     return webrtc({ signaling, secret });
   } catch (cause) {
+    if (cause instanceof DoyenError) throw cause;
     // The page builds the signaling URL itself, so only the secret can be invalid.
     throw new Error(BROKEN_LINK, { cause });
   }

@@ -25,7 +25,7 @@ test('a private link’s secret never becomes part of a name', () => {
     secret: null,
     cluster: 'private-orders',
   });
-  expect(() => nameIn(new URL('http://a/#private=Se-cr_et'))).toThrow('Only the picture');
+  expect(() => nameIn(new URL('http://a/#private=Se-cr_et'))).toThrow('only the Picture page');
 });
 
 test.each(['private', 'private=', 'Private=abc', 'private%3Dabc'])(
@@ -34,6 +34,16 @@ test.each(['private', 'private=', 'Private=abc', 'private%3Dabc'])(
     expect(read(`http://a/#${hash}`).secret).not.toBeNull();
   },
 );
+
+test.each([
+  ['', 2],
+  ['peers=0', 0],
+  ['peers=4', 4],
+  ['peers=-1', 2],
+  ['peers=', 2],
+])('the page starts with peers unless the URL says otherwise: %j', (query, peers) => {
+  expect(read(`http://a/?${query}`).peers).toBe(peers);
+});
 
 test('query parameters override individual picture settings', () => {
   expect(read('http://a/').picture).toEqual(LARGE_PICTURE);

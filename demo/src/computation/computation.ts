@@ -9,6 +9,9 @@ type Render = (picture: Picture, tile: number) => Promise<Uint8Array>;
 
 /** How often an idle member checks whether another member has lost its lease. */
 const IDLE_MS = 500;
+/** Shares of the picture's tiles. */
+const WELL_BEGUN = 1 / 8;
+const NEARLY_FINISHED = 7 / 8;
 
 /**
  * One member's part in rendering the picture: it claims a tile from the leader's `service()`,
@@ -40,6 +43,17 @@ export class Computation {
   /** Starts the picture over. */
   async restart(): Promise<void> {
     await this.job.actions.restart().catch(ignoreOutage);
+  }
+
+  /** Waits until the picture is partly done. One that is nearly finished starts over first. */
+  async reachMiddle(signal: AbortSignal): Promise<void> {
+    const share = () => {
+      const { done, total } = progressOf(this.job);
+      return done / Math.max(total, 1);
+    };
+    if (share() < NEARLY_FINISHED) return;
+    await this.restart();
+    while (share() < WELL_BEGUN && !signal.aborted) await nextChange(this.job, IDLE_MS);
   }
 
   /** Renders tiles, one at a time, until `signal` aborts. */

@@ -2,8 +2,9 @@ import { colorOf, initialsOf, nameOf } from '../name.ts';
 import { type ClusterView, formatMs, type MemberView } from './cluster-view.ts';
 import { keyed, setAttributes, setText, svg } from './element.ts';
 
-const CENTER = { x: 220, y: 165 };
-const RADIUS = { x: 150, y: 112 };
+const WIDTH = 440;
+/** Room for a crown above the ring and a name below it. */
+const MARGIN = { top: 40, bottom: 48 };
 const CROWN = 'M-11 0-13-13l7 5 6-9 6 9 7-5-2 13z';
 /** Any more labels would overlap. */
 const MAX_NAMES = 10;
@@ -16,18 +17,19 @@ interface Place {
 /** Draws the members on a ring, with this tab at the bottom and lines for its links. */
 export class RosterPicture {
   readonly #root: SVGSVGElement;
+  readonly #ring = svg('ellipse', { class: 'ring' });
   readonly #links = svg('g');
   readonly #members = svg('g');
 
   constructor(root: SVGSVGElement) {
     this.#root = root;
-    root.append(
-      svg('ellipse', { class: 'ring', cx: CENTER.x, cy: CENTER.y, rx: RADIUS.x, ry: RADIUS.y }),
-    );
-    root.append(this.#links, this.#members);
+    root.append(this.#ring, this.#links, this.#members);
   }
 
   show(view: ClusterView): void {
+    const ring = ringFor(view.members.length);
+    setAttributes(this.#ring, ring);
+    setAttributes(this.#root, { viewBox: `0 0 ${WIDTH} ${ring.cy + ring.ry + MARGIN.bottom}` });
     const places = placesOf(view);
     const others = view.members.filter(({ isSelf }) => !isSelf);
     const ids = (members: readonly MemberView[]) => members.map(({ id }) => id);
@@ -43,14 +45,21 @@ export class RosterPicture {
   }
 }
 
+/** A few members fit on a flat ring, which keeps their list on the first screen. */
+function ringFor(count: number) {
+  const ry = count > 4 ? 112 : 54;
+  return { cx: WIDTH / 2, cy: MARGIN.top + ry, rx: 165, ry };
+}
+
 function placesOf({ members, self }: ClusterView): ReadonlyMap<string, Place> {
+  const { cx, cy, rx, ry } = ringFor(members.length);
   const start = members.findIndex(({ id }) => id === self);
   return new Map(
     members.map(({ id }, index) => {
       const turn = ((index - start) / members.length) * 2 * Math.PI;
       const alone = members.length === 1;
-      const x = CENTER.x - (alone ? 0 : Math.sin(turn) * RADIUS.x);
-      const y = CENTER.y + (alone ? 0 : Math.cos(turn) * RADIUS.y);
+      const x = cx - (alone ? 0 : Math.sin(turn) * rx);
+      const y = cy + (alone ? 0 : Math.cos(turn) * ry);
       return [id, { x, y }];
     }),
   );

@@ -112,7 +112,7 @@ describe('leader election', () => {
     }
   });
 
-  // demo/e2e/computation.spec.ts shows the same on the demo's first page.
+  // demo/e2e/computation.spec.ts shows the same on the demo's picture page.
   it('continues a computation at a higher epoch when its leader is killed', async () => {
     const sim = await start();
     const [, , progress] = IDS.map((id) => {
