@@ -13,7 +13,6 @@ if (secret) {
   // Remembered per tab, and not in the URL, so that whoever is sent the address is one more person.
   if (isNew) withStorage((storage) => storage.setItem(`started/${secret}`, 'yes'));
   const isCreator = isNew || withStorage((storage) => storage.getItem(`started/${secret}`));
-  // Not nameLinks(): the other pages would take the secret for a name, and send it to the server.
   inviteAsNewPlayer();
   // If the server has gone, a saved board should still open.
   const invitation = new URL(await linkForOthers().catch(() => location.href));
