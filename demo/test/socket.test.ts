@@ -27,6 +27,15 @@ test('the code on the first page drops repeats, and fills a gap before later ord
   await vi.waitFor(() => expect(ids).toEqual([1, 2, 3, 4, 5, 6]));
 });
 
+test('the code on the first page carries on after render() has thrown', async () => {
+  const render = vi.fn().mockThrowOnce(new Error('Cannot render'));
+  follow(render);
+  const [listener] = listen.mock.calls[0] ?? [];
+  await expect(listener(orderOf(1))).rejects.toThrow('Cannot render');
+  await listener(orderOf(2));
+  expect(render).toHaveBeenLastCalledWith(orderOf(2));
+});
+
 test('a tally starts at its first order, and counts missed and repeated ones', () => {
   const tally = new Tally();
   for (const id of [41, 42, 42, 45, 46]) tally.add(orderOf(id));

@@ -1,4 +1,5 @@
 import { type SharedContext, shared } from '@doyen/core/shared';
+import pLimit from 'p-limit';
 import { fetchAfter, type Order, url } from './api.ts';
 
 // Runs in the leader only, and again after each failure.
@@ -10,6 +11,7 @@ async function connect(run: SharedContext<number, Order>) {
     run.emit(order); // to every tab
     run.publish(order.id); // the cursor for the next run
   };
+  // Reconnects after 10 s of silence. Omit it for a quiet feed.
   socket.addEventListener('message', run.watchdog(10_000));
   socket.onclose = run.fail; // reconnects with backoff
   run.signal.onabort = () => socket.close();
@@ -17,16 +19,15 @@ async function connect(run: SharedContext<number, Order>) {
 }
 export const feed = shared('orders', connect, { initial: 0 });
 
-// Runs in every tab. A crash or hang can repeat or skip orders.
+// Runs in every tab, and repairs the feed after a crash or hang.
 export function follow(render: (order: Order) => void) {
   let last = 0;
-  let queue = Promise.resolve(); // new orders wait for a refetch
   const show = (order: Order) => {
-    if (order.id > last) render(order); // drops repeats
+    if (order.id > last) render(order); // a replay can overlap
     last = Math.max(last, order.id);
   };
   const refetch = async () => (await fetchAfter(last)).forEach(show);
-  feed.listen((order) => (queue = queue.then(() => show(order))), {
-    onGap: () => (queue = queue.then(refetch)),
-  });
+  const queue = pLimit(1); // new orders wait for a refetch
+  const onGap = () => queue(refetch); // fetchAfter() must retry
+  feed.listen((order) => queue(show, order), { onGap });
 }
