@@ -17,8 +17,10 @@ export const search: DefaultTheme.LocalSearchOptions = {
           ? null
           : term.toLowerCase().replace('nextjs', 'next js').split(' '),
       // Serialized for the browser, so it cannot refer to anything outside itself.
-      boostDocument: (id: string) => {
-        if (id.includes('/internals/')) return 0.05;
+      boostDocument: (id: string, term: string) => {
+        if (/\/(internals|unexported)\//.test(id)) return 0.05;
+        // Someone who types "joinRoom" wants its page, but "quorum" is also a word in the guides.
+        if (/\/functions\/(\w+[A-Z]\w*)\.html/.exec(id)?.[1]?.toLowerCase() === term) return 1;
         if (id.includes('/reference/api/')) return 0.15;
         return id.includes('/reference/') ? 0.4 : 1;
       },

@@ -35,6 +35,7 @@ test('search ranks guides first, and finds API names and error codes', async ({ 
   for (const [query, target] of [
     ['websocket', /^\/docs\/guide\//],
     ['JoinOptions', /\/interfaces\/JoinOptions\.html/],
+    ['joinRoom', /\/functions\/joinRoom\.html/],
     ['quorum', /^\/docs\/guide\//],
     ['undo', /\/editor\.html#undo-and-redo$/],
     ['cursor', /\/coordinator\.html#live-cursors$/],
