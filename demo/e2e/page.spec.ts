@@ -37,11 +37,21 @@ test('“Crash the leader” reaches a leader in another browser, which joins ag
   const before = await agree(all);
   const { leader, others } = await split(all);
   await others[0]?.hasDone(1, 1);
+  const done = leader.page.locator('#done');
+  await expect(done).toHaveText(/^[1-9]/);
+  const shown = await done.evaluateHandle((element) => {
+    const texts: unknown[] = [];
+    new MutationObserver(() => texts.push(element.textContent)).observe(element, {
+      childList: true,
+    });
+    return texts;
+  });
   await others[0]?.click('Crash the leader');
   await expect.poll(() => leader.id()).not.toBe(before.leader);
   const hasNewTile = async () =>
     (await leader.progress()).tiles.some(({ epoch }) => epoch > before.epoch);
   await expect.poll(hasNewTile).toBe(true);
+  expect(await shown.jsonValue()).not.toContain('0 of 0 tiles');
 });
 
 test('the page is accessible in both color schemes and fits a phone', async ({ tabs }) => {

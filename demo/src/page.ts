@@ -58,7 +58,7 @@ export class Page {
     void tab.discovered().then(() => this.#peers.fill(tab.address));
     const { job } = tab.computation;
     job.subscribe((value) => {
-      this.#canvas.show(value);
+      if (job.isReady) this.#canvas.show(value);
       this.#drawing.soon();
     });
     this.#unmountDevtools?.();
@@ -107,7 +107,8 @@ export class Page {
     });
     this.#roster.show(cluster);
     showMembers(byId('members'), cluster, tab, peers);
-    this.#drawPicture(tab, progress);
+    // A tab that joins again has no picture yet, and drawing that would look like lost work.
+    if (tab.computation.job.isReady) this.#drawPicture(tab, progress);
     drawControls(tab, this.#peers);
   }
 
