@@ -4,7 +4,6 @@ import { test as base, expect, type Page } from '@playwright/test';
 import { type DemoServer, startDemo } from '../server.mjs';
 import { expectAccessible } from './accessibility.ts';
 
-const NAMES = ['Ada', 'Bob', 'Eve'];
 const BUTTONS = ['Close leader', 'Crash leader', 'Hang leader', 'Restart server'];
 
 declare global {
@@ -76,7 +75,7 @@ test('a second tab shares the socket, and takes it when the first closes', async
   await page.getByRole('link', { name: 'Open another tab' }).click();
   const second = await opened;
   await expect(second.locator('#headline')).toContainText(`${leader} in the other tab leads`);
-  await expect(page.locator('#other-members li')).toHaveCount(3);
+  await expect(page.locator('#other-members li')).toHaveText([/Kai/, /Liv/, /Max/]);
   await expectOrders(second);
   expect(socketOwners(demo)).toEqual([leader]);
 
@@ -135,12 +134,13 @@ async function expectHealthy(demo: DemoServer, page: Page): Promise<string> {
 /** Waits until every member shows a new order, and checks that none has missed or repeated any. */
 async function expectOrders(page: Page): Promise<void> {
   const next = 1 + Math.max(0, ...(await page.evaluate(() => rendered.flat())));
-  for (const name of NAMES) {
-    const newest = page.locator(`#${name} .orders li`).first();
+  const windows = page.locator('.window:not(.others)');
+  for (const member of [0, 1, 2].map((index) => windows.nth(index))) {
+    const newest = member.locator('.orders li').first();
     await expect
       .poll(async () => Number(await newest.getAttribute('data-key')), { intervals: [100] })
       .toBeGreaterThanOrEqual(next);
-    await expect(page.locator(`#${name} .tally`)).toHaveText(/ 0 missed 0 repeated$/);
+    await expect(member.locator('.tally')).toHaveText(/ 0 missed 0 repeated$/);
   }
   for (const ids of await page.evaluate(() => rendered))
     expect(ids).toEqual(ids.map((_, index) => Number(ids[0]) + index));

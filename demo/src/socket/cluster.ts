@@ -18,7 +18,13 @@ type Notice =
   | { readonly type: 'members'; readonly page: string; readonly members: MemberState[] }
   | { readonly type: 'incident'; readonly incident: Incident };
 
-const NAMES = ['Ada', 'Bob', 'Eve'];
+/** `?tab=N` selects a row, so that the tabs that a visitor opens have different members. */
+const NAMES = [
+  ['Ada', 'Bob', 'Eve'],
+  ['Kai', 'Liv', 'Max'],
+  ['Ned', 'Pia', 'Raj'],
+  ['Sam', 'Uma', 'Zoe'],
+] as const;
 /** The library's default, which doubles with each hang in a row. */
 const HANG_TIMEOUT_MS = 3_000;
 const MAX_HANG_TIMEOUT_MS = 30_000;
@@ -28,6 +34,7 @@ const DETECTION_WITHOUT_LOCKS_MS = 8_000;
 const LINGER_MS = 4_500;
 /** A page reports at least once a second, unless it has crashed or the browser has suspended it. */
 const SILENCE_MS = 4_000;
+const LEAVE_MS = 50;
 
 /** Runs this page's members, and watches the server and the members in other tabs. */
 export class Cluster {
@@ -38,6 +45,7 @@ export class Cluster {
   readonly #channel = new BroadcastChannel('socket-demo');
   readonly #otherPages = new Map<string, { members: MemberState[]; heardAt: number }>();
   readonly #onChange: () => void;
+  #leaderSince: number | undefined;
 
   constructor(onChange: () => void) {
     this.#onChange = onChange;
@@ -47,16 +55,29 @@ export class Cluster {
       this.#review();
     };
     this.server = new ServerMonitor(browser, announce);
-    this.members = NAMES.map(
+    const names = NAMES[Number(new URLSearchParams(location.search).get('tab'))] ?? NAMES[0];
+    this.members = names.map(
       (name) => new Member(browser, `${name}-${this.#page}`, name, announce),
     );
     this.#channel.onmessage = ({ data }) => this.#onNotice(data);
-    addEventListener('pagehide', () => this.#announce([]));
+    addEventListener('pagehide', () => {
+      // Without Web Locks, the other tabs could wait 20 s for three members that vanish together.
+      for (const member of this.members) member.inject('closed');
+      this.#announce([]);
+      // The browser ends the workers as soon as this returns, before they could have left.
+      for (const end = performance.now() + LEAVE_MS; performance.now() < end; );
+    });
   }
 
   /** The members in other tabs. */
   get others(): MemberState[] {
     return [...this.#otherPages.values()].flatMap(({ members }) => members);
+  }
+
+  /** The address of a tab whose members have new names, if any are left. */
+  get nextTab(): string {
+    const taken = this.#everyone.map(({ name }) => name);
+    return `./?tab=${NAMES.findIndex(([name]) => !taken.includes(name))}`;
   }
 
   get leader(): MemberState | undefined {
@@ -101,7 +122,6 @@ export class Cluster {
       const { cause, victim, hangs } = notice.incident;
       const member = this.members.find(({ state }) => state.id === victim.id);
       if (cause !== 'restart') member?.inject(cause, hangTimeoutOf(hangs) + LINGER_MS);
-      void this.server.refresh();
     }
     this.#review();
   }
@@ -111,13 +131,17 @@ export class Cluster {
       if (Date.now() - heardAt > SILENCE_MS) this.#otherPages.delete(page);
     const { incident, leader } = this;
     if (incident && !incident.outcome && leader?.isReady) this.#conclude(incident, leader);
+    // It would be old news by the time that the server is back.
+    if (this.server.status === 'unreachable') this.incident = undefined;
+    // The line should move with the crown, and not at the next poll.
+    if (leader?.since !== this.#leaderSince) void this.server.refresh();
+    this.#leaderSince = leader?.since;
     this.#onChange();
   }
 
   #conclude(incident: Incident, leader: MemberState): void {
     if (leader.since > incident.startedAt) {
       incident.outcome = { leader, ms: leader.since - incident.startedAt };
-      void this.server.refresh();
     } else if (Date.now() - incident.startedAt > SILENCE_MS) {
       // It never took effect, as when its request was lost, and would disable the buttons forever.
       this.incident = undefined;

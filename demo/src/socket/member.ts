@@ -42,7 +42,7 @@ export class Member {
     this.#start();
   }
 
-  inject(fault: Fault, hangMs: number): void {
+  inject(fault: Fault, hangMs = 0): void {
     if (this.state.status !== 'running') return;
     if (fault === 'hung') this.#send({ type: 'hang', ms: hangMs });
     else {

@@ -1,6 +1,8 @@
 import { type Cluster, hangTimeoutOf, type Incident } from './cluster.ts';
 import type { MemberState } from './member.ts';
 
+const NO_LOCKS = 'Plain HTTP has no Web Locks, so noticing a lost leader takes seconds.';
+
 /** Says what has just happened, and what to look at or try next. */
 export function newsOf(cluster: Cluster): [headline: string, detail: string] {
   const { incident, leader, server, others } = cluster;
@@ -13,7 +15,7 @@ export function newsOf(cluster: Cluster): [headline: string, detail: string] {
     return ['The server is restarting…', 'The leader retries with backoff.'];
   if (incident && !incident.outcome && incident.cause !== 'restart')
     return [`${nameOf(incident.victim)} ${incident.cause}…`, whileWaiting(incident)];
-  if (!leader) return ['Electing a leader…', ''];
+  if (!leader) return ['Electing a leader…', navigator.locks ? '' : NO_LOCKS];
   if (!leader.isReady) return [`${nameOf(leader)} is connecting…`, 'It retries with backoff.'];
   // Leadership also moves when a real tab closes, which makes the last incident old news.
   if (incident?.outcome?.leader.id !== leader.id)
@@ -37,7 +39,7 @@ export function newsOf(cluster: Cluster): [headline: string, detail: string] {
 
 function whileWaiting({ cause, hangs }: Incident): string {
   if (cause === 'closed') return '';
-  if (!navigator.locks) return 'Plain HTTP has no Web Locks, so the others need seconds to notice.';
+  if (!navigator.locks) return NO_LOCKS;
   if (cause === 'crashed') return '';
   const wait = `The others wait ${hangTimeoutOf(hangs) / 1000} s`;
   return `${wait}, ${hangs > 1 ? 'because each hang in a row doubles the timeout' : 'in case it is only busy'}.`;

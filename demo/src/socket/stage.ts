@@ -12,6 +12,7 @@ export function drawStage(cluster: Cluster): void {
   drawLines(cluster);
   for (const member of cluster.members) drawMember(member);
   drawOthers(cluster.others);
+  setAttributes(byId('another-tab'), { href: cluster.nextTab });
   // Unlike `disabled`, this keeps the keyboard focus during a failover.
   for (const button of byId('faults').children)
     setAttributes(button, { 'aria-disabled': String(!cluster.isSettled) });
