@@ -6,7 +6,7 @@ import { expect, test } from './tabs.ts';
 const PAGES = [
   ['Socket', '', '#stage'],
   ['Picture', 'picture.html?picture=small&iterations=20', '#canvas'],
-  ['Board', 'board.html', '#board'],
+  ['Board', 'board.html', '.react-flow'],
   ['Poker', 'poker.html', '.game'],
   ['Editor', 'editor.html', '.cm-editor'],
   ['Database', 'database.html', '#rows'],
