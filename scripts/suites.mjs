@@ -317,7 +317,7 @@ export const SUITES = [
   {
     name: 'demo',
     description: 'the demo, end to end',
-    seconds: 420,
+    seconds: 500,
     isRealTime: true,
     programs: [chromium],
     // Eight tabs need most of a core just to stay connected. With less, they evict each other.
