@@ -10,7 +10,7 @@ import { linkForOthers } from './view/private-room.ts';
 const isNew = !location.hash;
 const secret = readSecret();
 if (secret) {
-  // Remembered per tab, and not in the URL, so that whoever is sent the address is one more person.
+  // Remembered per tab, and not in the URL, so that a shared address opens as one more person.
   if (isNew) withStorage((storage) => storage.setItem(`started/${secret}`, 'yes'));
   const isCreator = isNew || withStorage((storage) => storage.getItem(`started/${secret}`));
   inviteAsNewPlayer();

@@ -16,13 +16,13 @@ export const url = socketUrl(new URL(location.href), `feed/socket?${self.name}`)
 /** Returns the orders after `id`, or none for 0. Retries until the server answers. */
 export async function fetchAfter(id: number): Promise<Order[]> {
   while (true) {
-    try {
-      const signal = AbortSignal.timeout(TIMEOUT_MS);
-      const response = await fetch(`/feed/orders?after=${id}`, { signal });
-      if (response.ok) return await response.json();
-    } catch {
-      // The page already says that the server is unreachable.
-    }
+    // The page already says that the server is unreachable.
+    const orders = await fetch(`/feed/orders?after=${id}`, {
+      signal: AbortSignal.timeout(TIMEOUT_MS),
+    })
+      .then((response) => (response.ok ? response.json() : null))
+      .catch(() => null);
+    if (orders) return orders;
     await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
   }
 }
