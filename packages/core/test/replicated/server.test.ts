@@ -277,6 +277,21 @@ it('D20c: no message gives a visitor another way to change the state', async () 
   expect(codesOf(sim, SERVER_ID, 'violation')).toEqual([]);
 });
 
+it('D20c: a field of another type of message does not get a snapshot past the server', async () => {
+  const { sim, open } = await busyCinema();
+  const tap = new Wiretap(sim);
+  await drive(sim, open('dan').ready());
+  const real = tap.updatesTo('dan')[0]?.snapshot as Snapshot;
+  const ballot = `50/${sim.node('bob').instance}`;
+  const update = { snapshot: { ...real, ballot, value: { old: 'bob' } }, deltas: [] };
+  const accept = { type: 'accept', ballot, sequence: 1, update, committed: real.step, time: 0 };
+  tap.inject('bob', SERVER_ID, { ...accept, voter: null });
+  await sim.run(1000);
+  const restarted = open(SERVER_ID);
+  await drive(sim, restarted.ready());
+  expect(restarted.value).toEqual({ old: 'ann' });
+});
+
 it('D22a: a newcomer continues from the copy of a peer, even if it leads', async () => {
   const { sim, open } = await busyCinema({ hasSignaling: true });
   for (const id of sim.running) sim.crash(id);

@@ -57,7 +57,8 @@ export class ServerMode implements Mode {
   admits(from: string, message: Message): boolean {
     if (from === this.#env.self) return true;
     // A visitor that voted in the server's name could commit a step before it is saved.
-    if ('voter' in message) return message.voter !== SERVER_ID;
+    if (message.type === 'promise' || message.type === 'accepted')
+      return message.voter !== SERVER_ID;
     return message.type === 'fetched' ? this.#isUnused : FROM_VISITORS.includes(message.type);
   }
 

@@ -1,0 +1,33 @@
+import type { MeshNode } from '@doyen/core';
+import { SERVER_ID } from '@doyen/core/internal';
+import { test } from 'vitest';
+import { EMPTY_CALLER_TABLE } from '../../../core/src/features/replicated/protocol/callers.ts';
+import { EMPTY_LOG } from '../../../core/src/features/replicated/protocol/log.ts';
+import { REPLICATION_CHANNEL } from '../../../core/src/node/channel.ts';
+import { startEdge } from './edge.ts';
+
+/** Sends the object a replication message, as a modified page could. */
+function forge({ engine }: MeshNode, message: object): void {
+  const data = new TextEncoder().encode(JSON.stringify(['room', message]));
+  engine.send({ channel: REPLICATION_CHANNEL, to: SERVER_ID, data, epoch: 0 });
+}
+
+test.concurrent('D20c: a visitor cannot make the object store a snapshot', async (context) => {
+  const { expect } = context;
+  const edge = await startEdge(context);
+  await (await edge.visit('ann')).actions.add('kept');
+  const bob = await edge.visit('bob');
+  const ballot = `50/${bob.node.instance}`;
+  const snapshot = {
+    ...{ ballot, fork: ballot, step: 9, index: 9, stake: 9, version: 0, time: 0 },
+    ...{ voters: [{ [SERVER_ID]: SERVER_ID }], provisional: null, timers: [], log: EMPTY_LOG },
+    ...{ ...EMPTY_CALLER_TABLE, value: ['forged'] },
+  };
+  const update = { snapshot, deltas: [] };
+  const accept = { type: 'accept', ballot, sequence: 1, update, committed: 9, time: 0 };
+  forge(bob.node, { ...accept, voter: null });
+  // The socket is ordered, so the object has handled the forgery once this has resolved.
+  await bob.actions.add('after');
+  await edge.deploy();
+  expect((await edge.visit('cat')).value).toEqual(['kept', 'after']);
+});
