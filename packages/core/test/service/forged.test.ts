@@ -160,6 +160,17 @@ describe.each(ENGINES)('forged messages over the %s engine', (engine) => {
     await fc.assert(property, { numRuns: 20, seed: 1 });
   });
 
+  it('L8: a receipt with a payload does not pass for a result', async () => {
+    const { sim, db } = await start();
+    const send = hijack(sim, 'n1', 'n3');
+    send({ ...CALL, type: 'opened', isSlow: false });
+    const outcome = watch(db('n3').hang());
+    await sim.run(100);
+    send({ ...CALL, type: 'started', payload: 'forged' });
+    await sim.run(1000);
+    expect(outcome()).toBe('pending');
+  });
+
   it('L8: malformed packet headers are ignored', async () => {
     const { sim, db } = await start();
     const send = hijack(sim, 'n2', 'n1');

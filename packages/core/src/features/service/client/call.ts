@@ -4,7 +4,7 @@ import { describeThrown } from '../../../base/thrown.ts';
 import { formatDuration } from '../../../base/validation.ts';
 import type { InspectedCall } from '../../../node/inspection.ts';
 import type { Context } from '../context.ts';
-import { type FailureKind, MAX_ITEMS_AHEAD, type Reply } from '../protocol/messages.ts';
+import { type FailureKind, hasPayload, MAX_ITEMS_AHEAD, type Reply } from '../protocol/messages.ts';
 import type { Payload } from '../protocol/payload.ts';
 import { unpackError } from '../protocol/remote-error.ts';
 import type { Session } from '../protocol/session.ts';
@@ -172,7 +172,7 @@ export class Call {
     const { payloads } = this.#context;
     const { operation, outcome } = this.init;
     try {
-      if (!('payload' in reply)) {
+      if (!hasPayload(reply)) {
         attempt.status = reply.type;
         if (reply.type === 'streaming') this.#onStreaming(attempt);
       } else if (reply.type === 'items') this.#onItems(reply.payload);

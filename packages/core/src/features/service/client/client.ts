@@ -4,6 +4,7 @@ import type { Context } from '../context.ts';
 import {
   type Attempt,
   type CatalogMessage,
+  hasPayload,
   MAX_CALLS,
   type Reply,
   type StatusMessage,
@@ -185,7 +186,7 @@ export class Client implements CallOwner {
     // reply is held, all later ones are too, or a stream's items could overtake each other.
     const isStale =
       staleReplies.length > 0 || (reply.epoch < engine.epoch && sessions.leader !== session);
-    if (!isStale || !('payload' in reply)) call.onReply(reply);
+    if (!isStale || !hasPayload(reply)) call.onReply(reply);
     else if (staleReplies.push(reply) > MAX_STALE_REPLIES)
       this.#unbind(binding, { kind: 'failed', isAccountedFor: false });
   }

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
-import type { Attempt, Message } from '../protocol/messages.ts';
+import { type Attempt, isReply, type Message } from '../protocol/messages.ts';
 import { isParcel } from '../protocol/parcel.ts';
 import { isTicket, type Payload } from '../protocol/payload.ts';
 import type { Session } from '../protocol/session.ts';
@@ -65,7 +65,7 @@ export class ParcelInbox {
     // Delivering a stream's later items, or its end, would hide the gap from a reader that resumes.
     const interrupted = new Set<number>();
     for (const message of hold.messages) {
-      if (!('callId' in message && 'activation' in message)) this.#deliver(session, message);
+      if (!isReply(message)) this.#deliver(session, message);
       else if (interrupted.has(message.callId) || this.#isAwaitingParcel(message)) {
         const { callId, epoch, activation } = message;
         interrupted.add(callId);

@@ -59,6 +59,20 @@ export type ReplyBody =
   | { type: 'items'; payload: readonly Payload[] | null }
   | { type: 'result' | 'error'; payload: Payload };
 
+export const isReply = (message: Message): message is Reply =>
+  hasPayload(message) || RECEIPT_TYPES.includes(message.type);
+
+/** Whether a message is a reply with a value. A sender can add any field, so only the type says so. */
+export const hasPayload = (message: Message): message is Extract<Reply, { payload: unknown }> =>
+  message.type === 'items' || message.type === 'result' || message.type === 'error';
+
+const RECEIPT_TYPES: readonly Message['type'][] = [
+  'started',
+  'refused',
+  'interrupted',
+  'streaming',
+];
+
 /** The status of a service, from the leader to every member. */
 export type StatusMessage = StatusBody & {
   service: string;
