@@ -17,6 +17,10 @@ const GARBAGE = [
     ballot,
   })),
   { type: 'prepare', ballot: '7/someone else', leader: 'a' },
+  // Fields of other messages. Read as a ballot, the first would make every later one invalid.
+  { type: 'absent', ballot: 'x' },
+  { type: 'nack', ballot: '0/', voter: null },
+  { type: 'hello', profile: { revision: 99, version: 0, device: 'a', user: 'a', ballot: '0/' } },
 ];
 
 const HOSTILE_CHANGES = [

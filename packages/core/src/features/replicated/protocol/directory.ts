@@ -1,7 +1,7 @@
 import { equalFlat } from 'lib0/array';
 import { type Member, SERVER_ID } from '../../../base/member.ts';
 import type { Environment } from './environment.ts';
-import type { Message, Profile } from './messages.ts';
+import type { Greeting, Profile } from './messages.ts';
 import { Retry } from './retry.ts';
 
 interface Peer {
@@ -128,7 +128,7 @@ export class ReplicaDirectory {
     return versionOf(best) < 0 ? null : best;
   }
 
-  receive(from: string, message: Message<'hello' | 'welcome' | 'absent' | 'closed'>): void {
+  receive(from: string, message: Greeting): void {
     this.#syncMembers();
     const peer = this.#peers.get(from);
     if (!peer) return;

@@ -121,6 +121,11 @@ export type Message<Type extends keyof Messages = keyof Messages> = {
 export const TRANSFER_KINDS = ['accept', 'fetched', 'calls', 'input', 'replay', 'chunk'] as const;
 export type TransferKind = (typeof TRANSFER_KINDS)[number];
 
+/** The messages that say who has the state open. All others belong to a ballot. */
+export type Greeting = Message<'hello' | 'welcome' | 'absent' | 'closed'>;
+export const isGreeting = (message: { readonly type: string }): message is Greeting =>
+  ['hello', 'welcome', 'absent', 'closed'].includes(message.type);
+
 /** The messages that an acceptor answers. */
 export type Request = Message<'prepare' | 'accept' | 'fetch'>;
 export const isRequest = (message: Message): message is Request =>

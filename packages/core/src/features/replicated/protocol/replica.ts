@@ -23,7 +23,7 @@ import { callerOf, type Definition, initialSnapshot, outdatedError } from './def
 import type { ReplicaDirectory } from './directory.ts';
 import type { Environment } from './environment.ts';
 import { isFull } from './log.ts';
-import { isRequest, type Message, type TransferKind, type Write } from './messages.ts';
+import { isGreeting, isRequest, type Message, type TransferKind, type Write } from './messages.ts';
 import type { Mode } from './modes/mode.ts';
 import { Retry } from './retry.ts';
 import type { Saved, Snapshot } from './snapshot.ts';
@@ -232,7 +232,7 @@ export class Replica {
 
   /** @throws if the message breaks the protocol, in which case it has changed nothing. */
   receive(from: string, message: Message): void {
-    if (!('ballot' in message)) return this.#directory.receive(from, message);
+    if (isGreeting(message)) return this.#directory.receive(from, message);
     const number = numberOf(message.ballot);
     if (number > 0 && !isPlausibleEpoch(number, this.#env.wallNow()))
       throw new RangeError(`ballot ${number} is implausibly high`);

@@ -1,4 +1,5 @@
-// Validates everything that comes from another member or from a journal (R18).
+// Validates everything that comes from another member or from a journal (R18). A value is used as it was
+// parsed, so the objects are strict: an unknown field would otherwise reach the protocol and its journals.
 import * as v from 'valibot';
 import { FINGERPRINT_LENGTH } from '../value/fingerprint.ts';
 import { depthOf, isObject, MAX_VALUE_DEPTH, sizeOf, toJson } from '../value/json.ts';
@@ -21,17 +22,17 @@ const count = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(2 ** 52)
 const text = v.pipe(v.string(), v.maxLength(512));
 export const ballotSchema = v.pipe(text, v.regex(/^(0|[1-9]\d{0,15})\//));
 const ballot = ballotSchema;
-const stamp = v.object({ ballot, step: count });
+const stamp = v.strictObject({ ballot, step: count });
 const voterSet = v.custom((set) => isObject(set) && v.is(v.array(text), Object.values(set)));
 
-const header = v.object({
+const header = v.strictObject({
   ...stamp.entries,
   index: count,
   stake: count,
   fork: ballot,
   voters: cached(v.pipe(v.array(voterSet), v.minLength(1), v.maxLength(2))),
   version: count,
-  base: v.optional(v.object({ ...stamp.entries, chunk: count })),
+  base: v.optional(v.strictObject({ ...stamp.entries, chunk: count })),
 });
 
 /** What a call carries ends up in the log, where an oversized value would make every snapshot invalid. */
@@ -51,7 +52,7 @@ const logged = {
 };
 const chunk = cached(
   v.pipe(
-    v.object({
+    v.strictObject({
       callers: cached(v.array(caller)),
       calls: v.array(cached(v.strictObject({ ...logged, from: count }))),
     }),
@@ -61,7 +62,7 @@ const chunk = cached(
   ),
 );
 const log = v.pipe(
-  v.object({
+  v.strictObject({
     first: count,
     last: count,
     chunks: v.record(v.string(), chunk),
@@ -73,26 +74,27 @@ const log = v.pipe(
   ),
 );
 
-const timer = v.object({ id: text, name: text, dueAt: count, from: caller });
-const record = v.object({
+const anyJson = v.optional(v.unknown());
+const timer = v.strictObject({ id: text, name: text, input: anyJson, dueAt: count, from: caller });
+const record = v.strictObject({
   instance: text,
   id: count,
   index: count,
   time: count,
   undoneId: v.optional(count),
   skippedId: v.optional(count),
-  outcomes: v.array(v.object({ id: count })),
+  outcomes: v.array(v.strictObject({ id: count, result: anyJson, error: anyJson })),
 });
 const retiredCaller = v.union([
   v.strictTuple([text, count]),
   v.strictTuple([text, count, count, count]),
 ]);
-const retiredGroup = v.object({ index: count, time: count, callers: v.array(retiredCaller) });
-export const snapshotSchema = v.object({
+const retiredGroup = v.strictObject({ index: count, time: count, callers: v.array(retiredCaller) });
+export const snapshotSchema = v.strictObject({
   ...header.entries,
   value: v.custom((value) => typeof value === 'object' && value !== null),
   time: count,
-  provisional: v.nullable(cached(v.object({ devices: v.array(text), until: count }))),
+  provisional: v.nullable(cached(v.strictObject({ devices: v.array(text), until: count }))),
   timers: cached(v.array(cached(timer))),
   callers: v.array(cached(record)),
   retired: cached(v.array(cached(retiredGroup))),
@@ -124,7 +126,7 @@ const ENVELOPE_DEPTH = MAX_VALUE_DEPTH + 16;
 /** `applyPatch()` validates a patch, because its meaning depends on the value that it applies to. */
 const patch = v.nonOptional(v.unknown());
 const batchOf = (entry: v.GenericSchema) => v.pipe(v.array(entry), v.maxLength(MAX_BATCH_ENTRIES));
-const batch = v.object({
+const batch = v.strictObject({
   time: count,
   released: batchOf(count),
   calls: batchOf(
@@ -136,11 +138,16 @@ const batch = v.object({
     ]),
   ),
 });
-const update = v.object({
+const update = v.strictObject({
   snapshot: v.optional(snapshotSchema),
-  deltas: v.array(v.object({ base: stamp, batch: v.optional(batch), patch })),
+  deltas: v.array(v.strictObject({ base: stamp, batch: v.optional(batch), patch })),
 });
-const profile = v.object({ revision: count, version: v.nullable(count), device: text, user: text });
+const profile = v.strictObject({
+  revision: count,
+  version: v.nullable(count),
+  device: text,
+  user: text,
+});
 /** A voter becomes a key in the snapshot, which replicas and journals must be able to parse. */
 const voter = v.nullable(v.pipe(text, v.notValue('__proto__')));
 
@@ -149,7 +156,7 @@ function message<Type extends Message['type']>(
   type: Type,
   fields: Record<Exclude<keyof Message<Type>, 'type'>, v.GenericSchema>,
 ) {
-  return v.object({ ...(fields as object), type: v.literal(type) });
+  return v.strictObject({ ...(fields as object), type: v.literal(type) });
 }
 
 export const requestSchema = v.variant('type', [

@@ -1,6 +1,11 @@
 import type { Ballot } from '../protocol/ballot.ts';
 import type { Environment, Transfer } from '../protocol/environment.ts';
-import { type Message, TRANSFER_KINDS, type TransferKind } from '../protocol/messages.ts';
+import {
+  isGreeting,
+  type Message,
+  TRANSFER_KINDS,
+  type TransferKind,
+} from '../protocol/messages.ts';
 import { QUIET_MS } from '../protocol/retry.ts';
 import { encodeFrame, type Frame } from './frames.ts';
 import { type Download, TransferPeer } from './peer.ts';
@@ -45,7 +50,7 @@ export class Transfers {
 
   /** Implements `Environment.send()`, except that `onEnd` can be called from any method of this class. */
   send(to: string, message: Message, data: Uint8Array, onEnd?: () => void): Transfer | null {
-    if ('ballot' in message) {
+    if (!isGreeting(message)) {
       this.#cancelBefore(message.ballot);
       const kind = TRANSFER_KINDS.find((each) => each === message.type);
       // A small message must not overtake a large one of its kind.
