@@ -1,3 +1,4 @@
+import { equalityDeep } from 'lib0/function';
 import { sizeOf } from '../../value/json.ts';
 import { migrate } from '../actions.ts';
 import { isSameStamp, stampOf } from '../ballot.ts';
@@ -13,7 +14,7 @@ import type { Update } from '../messages.ts';
 import { startProvisional, unconfirmedStake } from '../modes/forks.ts';
 import type { Choice, Report } from '../modes/mode.ts';
 import { Retry } from '../retry.ts';
-import type { Header, Snapshot } from '../snapshot.ts';
+import { type Header, headerOf, type Snapshot } from '../snapshot.ts';
 import type { VoterSet } from '../voters.ts';
 import type { BallotContext } from './context.ts';
 
@@ -85,8 +86,10 @@ export class Recovery {
     return null;
   }
 
+  /** Compares more than the stamp, or a snapshot could get past the checks that its header has had (D23). */
   #has(header: Header | null): boolean {
-    return isSameStamp(stampOf(this.#history?.head), stampOf(header));
+    const head = this.#history?.head;
+    return head && header ? equalityDeep(headerOf(head), header) : !head && !header;
   }
 
   /** Tries the holders in turn. */
