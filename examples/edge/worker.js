@@ -12,7 +12,11 @@ const access = (env) => ({
   authorize: ({ room, token }) => room === CINEMA && accounts(env).verify(token),
 });
 
-export class Room extends rooms.durableRoom((env) => ({ ...cinema, ...access(env) })) {}
+export class Room extends rooms.durableRoom((env) => ({
+  ...cinema,
+  ...access(env),
+  trustMembers: true, // with signaling, members carry each other's calls, and can forge them
+})) {}
 export class Signaling extends signaling.signalingRoom(access) {}
 
 /** `PUT /users/ann` returns Ann's link, and `DELETE /users/ann` removes her. */

@@ -97,6 +97,10 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'core/test/replicated/server.test.ts',
     'D22a: newcomers wait for the server, say why, and enter when it returns',
   ),
+  'members-untrusted': recovers(
+    'core/test/replicated/named-users.test.ts',
+    'D30: a page with signaling reports a server that does not trust it, until that is corrected',
+  ),
   'outdated-version': recovers(
     'core/test/replicated/versions.test.ts',
     'R14: a rolled-back deploy leaves the state intact for the next one',

@@ -51,6 +51,7 @@ export { roomDouble } from './engines/mesh/room-double.ts';
 export { hasTabs } from './engines/tabs/test-double.ts';
 export { openPresence, type Presence, type PresenceEntry } from './features/presence/presence.ts';
 export { openAsRoom, whenCopiesLoaded } from './features/replicated/open-as-room.ts';
+export { instancePrefixOf } from './features/replicated/protocol/users.ts';
 export { shortHash } from './features/replicated/value/hash.ts';
 export { handOverService } from './features/service/hand-over.ts';
 export { adviseHandover, runOnLeader } from './node/advise.ts';

@@ -12,6 +12,7 @@ import {
   checkRequired,
   checkSecret,
   FUNCTION,
+  instancePrefixOf,
   isBrowser,
   isWebSocketUrl,
   OBJECT,
@@ -38,7 +39,7 @@ import { checkOptions, WebRtcTransport } from '@doyen/webrtc/internal';
 
 /** Options for `joinRoom()`: its own, and those of `join()`, `webrtc()` and `replicated()`. */
 export interface RoomOptions<State, A extends Actions<State>, P = object>
-  extends Omit<JoinOptions, 'transport'>,
+  extends Omit<JoinOptions, 'transport' | 'instancePrefix'>,
     Partial<WebRtcOptions>,
     ReplicatedOptions<State, A> {
   /** A JSON object or array, used if the room has no state yet. */
@@ -51,7 +52,8 @@ export interface RoomOptions<State, A extends Actions<State>, P = object>
   /**
    * The URL of a Worker that serves `durableRoom()`, such as `wss://rooms.example`. Its Durable Object runs
    * the actions, saves the state before it confirms a call, and relays for browsers without WebRTC. It receives the `token`, and sees the
-   * state, but not the `secret`. With `signaling` as well, devices carry on together while it is down.
+   * state, but not the `secret`. With `signaling` as well, devices carry on together while it is down, which
+   * needs the server's `trustMembers`.
    */
   readonly server?: string;
   /**
@@ -163,13 +165,14 @@ export async function joinRoom<
 async function whenShown(
   state: Pick<Replicated<unknown>, 'progress' | 'ready' | 'subscribe'>,
   denial: Promise<string>,
-  options: Pick<AnyOptions, 'secret' | 'server' | 'signal' | 'onProgress'>,
+  options: Pick<AnyOptions, 'secret' | 'server' | 'signaling' | 'signal' | 'onProgress'>,
 ): Promise<void> {
-  const { secret, server, signal, onProgress } = options;
+  const { secret, server, signaling, signal, onProgress } = options;
   signal?.throwIfAborted();
   const hasCopy = openAsRoom(state, {
     isPublic: secret === undefined,
     hasServer: server !== undefined,
+    hasSignaling: signaling !== undefined,
     isFake: roomDouble.current !== null,
   });
   const shown = withResolvers<void>();
@@ -219,6 +222,8 @@ function joinCluster<State, A extends Actions<State>>(
     );
   const joinOptions = {
     ...pick(options, JOIN_RULES),
+    // Also without a server, because one that the room gains later could not tell whose calls these were.
+    ...(user !== undefined && { instancePrefix: instancePrefixOf(user) }),
     transport: options.wrapTransport ? options.wrapTransport(transport) : transport,
   };
   return double ? double.join(joinOptions) : join(joinOptions);
@@ -250,7 +255,7 @@ type AnyOptions = RoomOptions<unknown, Actions<unknown>>;
 const OPEN_ROOMS = new WeakMap<DoyenNode, { node: MeshNode; identity: string }>();
 
 // The function that receives an option checks its value. The types keep these lists complete.
-const JOIN_RULES: Rules<Omit<JoinOptions, 'transport'>> = {
+const JOIN_RULES: Rules<Omit<JoinOptions, 'transport' | 'instancePrefix'>> = {
   cluster: ANYTHING,
   election: ANYTHING,
   detection: ANYTHING,

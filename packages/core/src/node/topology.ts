@@ -46,6 +46,8 @@ export interface DevicesTopology {
   onlineAt(): number;
   /** Whether a member has missed its latest ping. No event reports a change. */
   isUnanswered(instance: string): boolean;
+  /** Whether a member's last message arrived over a link that can speak for anyone (D27). */
+  isTrusted(instance: string): boolean;
   /** Whether a recent pause is all that keeps this node from being a candidate (E8a). */
   isUnsteady(): boolean;
   /** Whether the transport is still looking for peers or connecting to them. */

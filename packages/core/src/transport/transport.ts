@@ -73,6 +73,8 @@ export interface LinkInfo {
   readonly cost?: number;
   /** A label for `inspect()`, such as `TURN`. It is read each time, so it can be a getter. */
   readonly route?: string;
+  /** @internal If set, the peer is not trusted, and can speak only for instances that start with this (D27). */
+  readonly instancePrefix?: string | undefined;
 }
 
 /** Receives a transport's events. Doyen implements it, and no method throws. */

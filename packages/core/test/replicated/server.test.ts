@@ -52,7 +52,7 @@ function cinema({ hasSignaling = false } = {}) {
         host: () => id,
       },
     });
-    if (id !== SERVER_ID) openAsRoom(state, { isPublic: true, hasServer });
+    if (id !== SERVER_ID) openAsRoom(state, { isPublic: true, hasServer, hasSignaling });
     const undone: unknown[] = [];
     state.addEventListener('rollback', ({ calls, isTruncated }) =>
       undone.push(...calls.map(({ input }) => input), ...(isTruncated ? ['truncated'] : [])),

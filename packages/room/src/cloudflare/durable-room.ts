@@ -1,5 +1,6 @@
 import {
   ANYTHING,
+  BOOLEAN,
   checkOrigins,
   checkRemoval,
   checkRequired,
@@ -26,6 +27,9 @@ import type {
  *
  * The object runs the actions whenever it is reachable, and saves each result before it confirms it, so
  * that result is final. It stops 5 s after the last visitor has left, and `call.after()` timers then wait for the next one.
+ *
+ * If `authorize` names every user, actions can rely on `call.from.user` and `call.isTimer`, and once a call has
+ * succeeded, only actions and `migrate` change the state. Until then, any visitor's copy can fill the room.
  *
  * @param options - Returns the room's options. Called every time a room wakes up.
  * @returns A class for the Worker to export. Its constructor throws a `TypeError` or `RangeError` if an option
@@ -123,6 +127,7 @@ const RULES: Rules<AnyOptions> = {
     ...FUNCTION,
     expected: 'a function that checks the token, or () => true to admit anyone',
   },
+  trustMembers: BOOLEAN,
   origins: ORIGINS,
   onError: FUNCTION,
 };

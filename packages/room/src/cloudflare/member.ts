@@ -39,7 +39,7 @@ export async function joinAsMember(
   options: AnyOptions,
   listener: MemberListener,
 ): Promise<Member> {
-  const { initial, authorize, origins, onError, ...definition } = options;
+  const { initial, authorize, trustMembers, origins, onError, ...definition } = options;
   const transport = websocket();
   const store = durableObjectStore(withDeadlines(storage));
   // The visitor that woke the object is older. If it led, every departure would cause a failover.

@@ -105,6 +105,7 @@ export class RoomObject extends Base implements DurableRoom {
     const visitor: Visitor = new Visitor(socket, client, {
       isOriginAllowed: this.#allows(client.origin, url),
       authorize: this.#options.authorize,
+      trustsMembers: this.#options.trustMembers === true,
       canAuthorize: () => canAuthorize(visitor, this.#at('authorizing')),
       onBuffered: () =>
         hoarderAmong(this.#at('admitted'))?.close(CLOSE.flood, 'too many unfinished messages'),

@@ -16,11 +16,17 @@ export interface DurableRoomOptions<State, A extends Actions<State>>
    * Decides whether a visitor may enter, on every connection and before any state is read. It receives the
    * same request as a signaling server's `authorize`. Return `false` to deny access. If it throws or takes
    * over 8 s, the visitor is not admitted either, but sees an outage. If it returns a `user`, the page must
-   * pass the same one to `joinRoom()`.
+   * pass the same one to `joinRoom()`, and can act only as that user. A visitor without a `user` can act as anyone.
    */
   readonly authorize: (
     request: AuthorizeRequest,
   ) => boolean | Permission | Promise<boolean | Permission>;
+  /**
+   * Lets every member submit any user's calls, so that `call.from.user` is no longer authenticated. A room whose
+   * pages use `signaling` needs this, because they carry each other's calls through an outage.
+   * @defaultValue false
+   */
+  readonly trustMembers?: boolean;
   /** The origins that may connect. @defaultValue the Worker's own, and on localhost any local port */
   readonly origins?: Origins;
   /** Called when `authorize` or the storage fails, and with the room's other faults. @defaultValue console.error */

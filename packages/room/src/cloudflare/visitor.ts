@@ -6,6 +6,7 @@ import {
   ForwardedSocket,
   formatDuration,
   GREETING_MS,
+  instancePrefixOf,
   MAX_FRAME_BYTES,
   MAX_TIMER_MS,
   type Permission,
@@ -23,6 +24,7 @@ import type { AnyOptions } from './types.ts';
 export interface Reception {
   readonly isOriginAllowed: boolean;
   readonly authorize: AnyOptions['authorize'];
+  readonly trustsMembers: boolean;
   canAuthorize(): boolean;
   onAdmitted(cluster: string): void;
   /** One of the visitor's unfinished messages has grown. */
@@ -37,6 +39,8 @@ export class Visitor extends ForwardedSocket {
   stage: 'arrived' | 'authorizing' | 'admitted' = 'arrived';
   isClosed = false;
   user: string | undefined;
+  /** Makes the room's node take messages from this socket only for the pages of its `user` (D27). */
+  instancePrefix: string | undefined;
   /** Whose share this socket counts toward: its address, until `authorize` names a user. */
   owner: string;
   heardAt = Date.now();
@@ -106,7 +110,10 @@ export class Visitor extends ForwardedSocket {
     if (this.isClosed) return this.#reception.onGone();
     this.stage = 'admitted';
     this.user = permission?.user;
-    if (this.user !== undefined) this.owner = `user ${this.user}`;
+    if (this.user !== undefined) {
+      this.owner = `user ${this.user}`;
+      if (!this.#reception.trustsMembers) this.instancePrefix = instancePrefixOf(this.user);
+    }
     const expire = () => this.close(CLOSE.expired, 'permission expired');
     this.#timer = setTimeout(expire, Math.min(validMs, MAX_TIMER_MS));
     this.#reception.onAdmitted(cluster);

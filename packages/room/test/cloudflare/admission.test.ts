@@ -111,6 +111,32 @@ test.concurrent('D3e: a denied page works on its copy, and enters with a fresh t
     .toEqual(['connected', ['before', 'offline']]);
 });
 
+test.concurrent('D30: a page with signaling can listen for the fault that names trustMembers', async (context) => {
+  const { expect } = context;
+  const edge = await startEdge(context);
+  const { signaling } = await startSignaling(context);
+  const ann = await edge.visit('ann', { signaling, rtc: watchedRtc().rtc });
+  await expect.poll(() => ann.events, SOON).toEqual(['members-untrusted']);
+});
+
+test.concurrent('D23: a used room replays the calls that a user made before it had a server', async (context) => {
+  const { expect } = context;
+  const edge = await startEdge(context);
+  const { signaling } = await startSignaling(context);
+  const earlier = await edge.visit('ann', {
+    server: undefined,
+    signaling,
+    rtc: watchedRtc().rtc,
+  } as object);
+  await earlier.actions.sign();
+  await earlier.node.leave();
+  const bob = await edge.visit('bob');
+  await bob.actions.sign();
+  const ann = await edge.visit('ann');
+  await expect.poll(() => bob.value, SOON).toEqual(['bob', 'ann']);
+  expect(ann.events).toEqual([]);
+});
+
 test.concurrent('D3d: a page has direct links only while both servers admit it', async (context) => {
   const { expect } = context;
   const edge = await startEdge(context);

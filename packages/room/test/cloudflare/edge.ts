@@ -12,6 +12,7 @@ import { joinRoom, type RoomOptions } from '../../src/index.ts';
 
 const actions = {
   add: (list: string[], item: string) => void list.push(item),
+  sign: (list: string[], _: undefined, call: ActionContext) => void list.push(call.from.user),
   addLater: (_: string[], ms: number, call: ActionContext) => void call.after(ms, 'add', 'timer'),
 };
 

@@ -1,5 +1,5 @@
 import type { MeshNode } from '@doyen/core';
-import { SERVER_ID } from '@doyen/core/internal';
+import { instancePrefixOf, SERVER_ID } from '@doyen/core/internal';
 import { test } from 'vitest';
 import { EMPTY_CALLER_TABLE } from '../../../core/src/features/replicated/protocol/callers.ts';
 import { EMPTY_LOG } from '../../../core/src/features/replicated/protocol/log.ts';
@@ -30,4 +30,38 @@ test.concurrent('D20c: a visitor cannot make the object store a snapshot', async
   await bob.actions.add('after');
   await edge.deploy();
   expect((await edge.visit('cat')).value).toEqual(['kept', 'after']);
+});
+
+test.concurrent.for([
+  { name: 'D27: the object refuses', vars: {}, expected: ['bob'] },
+  {
+    name: 'D30: with trustMembers, the object runs',
+    vars: { TRUST: 'true' },
+    expected: ['ann', 'bob'],
+  },
+])("$name a call in another user's name", async ({ vars, expected }, context) => {
+  const { expect } = context;
+  const edge = await startEdge(context);
+  await edge.deploy(vars);
+  const bob = await edge.visit('bob');
+  const { engine } = bob.node;
+  const send = engine.send.bind(engine);
+  // Precedes his real call with a replay in Ann's name, for the same ballot.
+  engine.send = (outgoing) => {
+    const text = new TextDecoder().decode(outgoing.data as Uint8Array);
+    if (!text.includes('"type":"calls"')) return send(outgoing);
+    engine.send = send;
+    const from = { id: 'ann', instance: `${instancePrefixOf('ann')}page`, user: 'ann' };
+    const calls = [{ id: 1, name: 'sign', from, time: Date.now() }];
+    forge(bob.node, { type: 'replay', ballot: JSON.parse(text)[1].ballot, calls });
+    return send(outgoing);
+  };
+  await bob.actions.sign();
+  expect(bob.value).toEqual(expected);
+});
+
+test.concurrent('D30: trustMembers must be a boolean', async (context) => {
+  const edge = await startEdge(context);
+  await edge.deploy({ TRUST: '"yes"' });
+  context.expect(await edge.ask('stored')).toMatch(/^TypeError.*trustMembers must be/);
 });

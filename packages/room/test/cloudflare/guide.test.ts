@@ -12,7 +12,7 @@ import { WebSocket } from 'ws';
 import { startWorkerd } from '../../../../scripts/workerd.mjs';
 import { root } from '../../../../scripts/workspace.mjs';
 import { readSnippet } from '../../../../test-support/snippet.mjs';
-import { createSecret, joinRoom } from '../../src/index.ts';
+import { createSecret, joinRoom, type Room } from '../../src/index.ts';
 
 const GUIDE = 'docs/guide/edge-workers.md';
 const CINEMA = readSnippet(GUIDE, '// cinema.ts');
@@ -20,13 +20,13 @@ const WORKER = readSnippet(GUIDE, '// worker.ts');
 const ROOM_CLASS = /^export class Room.*^\}\)\) \{\}$/ms;
 
 /** Serves a Worker with the binding in the guide's `wrangler.jsonc`. */
-async function serve(worker: string, vars: Record<string, string> = {}) {
+async function serve(worker: string, vars: Record<string, string> = {}, definition = CINEMA) {
   const guide = readFileSync(path.join(root, GUIDE), 'utf8');
   const config = JSON.parse(String(/\/\/ wrangler.jsonc(.*?)```/s.exec(guide)?.[1]));
   const [{ name, class_name }] = config.durable_objects.bindings;
   const folder = mkdtempSync(path.join(tmpdir(), 'doyen-guide-'));
   const cinema = path.join(folder, 'cinema.ts');
-  writeFileSync(cinema, CINEMA);
+  writeFileSync(cinema, definition);
   const contents = worker.replace("'./cinema.ts'", JSON.stringify(cinema));
   const source = { stdin: { contents, loader: 'ts', resolveDir: import.meta.dirname } } as const;
   const workerd = await startWorkerd({ folder, source, objects: { [name]: class_name }, vars });
@@ -109,3 +109,28 @@ test("D3c: the guide's login names the buyer, and asks the app about the room", 
   expect([ann.status, ann.value]).toEqual(['connected', { sold: { A1: 'ann' } }]);
   await expect(visit('eve')).rejects.toMatchObject({ code: 'access-denied' });
 });
+
+test("D27: the guide's board has an owner, an editor and a viewer", async () => {
+  const board = readSnippet(GUIDE, '// board.ts').replace('const board', 'const cinema');
+  const worker = WORKER.replace('() => true', '({ token }) => ({ user: token })');
+  const { port } = await serve(worker, {}, board);
+  const { code } = await transform(board, { loader: 'ts' });
+  const { cinema: definition } = await import(`data:text/javascript,${encodeURIComponent(code)}`);
+  const visit = async (user: string) => {
+    const access = { server: `ws://127.0.0.1:${port}`, user, token: () => user, WebSocket };
+    const room = await joinRoom({ ...definition, ...access, cluster: 'board', persist: false });
+    onTestFinished(() => room.node.leave());
+    return room as Room<object, Record<'create' | 'addEditor' | 'addCard', Action>>;
+  };
+  const ada = await visit('ada');
+  await ada.actions.create(undefined, { final: true });
+  const [bob, cat] = [await visit('bob'), await visit('cat')];
+  await cat.actions.create(undefined);
+  await expect(cat.actions.addEditor('cat')).rejects.toThrow('Only the owner');
+  await ada.actions.addEditor('bob');
+  await expect(cat.actions.addCard('Spam')).rejects.toThrow('only view');
+  await bob.actions.addCard('Plan');
+  expect(bob.value).toEqual({ owner: 'ada', editors: ['bob'], cards: ['Plan'] });
+});
+
+type Action = (draft: object, input: string | undefined) => void;

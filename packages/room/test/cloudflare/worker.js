@@ -32,11 +32,13 @@ export class Room extends durableRoom((env) => ({
   initial: [],
   actions: {
     add: (list, item) => void list.push(item),
+    sign: (list, _, call) => void list.push(call.from.user),
     addLater: (_, ms, call) => void call.after(ms, 'add', 'timer'),
   },
   version: Number(env.VERSION ?? 0),
   migrate: (list) => list.map((item) => item.toUpperCase()),
   ...(!env.IS_OPEN && { authorize }),
+  ...(env.TRUST && { trustMembers: JSON.parse(env.TRUST) }),
   onError: (error) => errors.push(error.code ?? error.message),
 })) {
   constructor(ctx, env) {

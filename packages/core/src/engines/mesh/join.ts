@@ -41,7 +41,7 @@ export async function join(options: JoinOptions): Promise<MeshNode> {
 /** Like `join()`, with an injected host. `topology` overrides the one that the election implies. */
 export function createNode(options: ResolvedOptions, host: Host, topology?: Topology): MeshNode {
   options.signal?.throwIfAborted();
-  const instance = uid(host);
+  const instance = (options.instancePrefix ?? '') + uid(host);
   const named = { id: instance.slice(-ID_LENGTH), ...options, instance };
   const engine = new MeshEngine(named, host, createMachine(named, host), topology);
   const node = new MeshNode({ ...named, engine });

@@ -205,7 +205,9 @@ export class MeshEngine implements Engine {
 
   readonly #handler: TransportHandler = {
     linkUp: (peer, info) =>
-      this.driver.input((machine) => machine.linkUp(peer, info?.cost, () => info?.route)),
+      this.driver.input((machine) =>
+        machine.linkUp(peer, info?.cost, () => info?.route, info?.instancePrefix),
+      ),
     linkDown: (peer, why) => this.driver.input((machine) => machine.linkDown(peer, why)),
     message: (peer, bytes) => this.driver.input((machine) => machine.receive(peer, bytes)),
     hint: (peer, kind) => this.driver.input((machine) => machine.hint(peer, kind)),

@@ -48,6 +48,8 @@ export interface JoinOptions {
    * @defaultValue random
    */
   readonly id?: string;
+  /** @internal The start of this node's `instance`. See `LinkInfo.instancePrefix`. */
+  readonly instancePrefix?: string;
   /**
    * When this node started, in wall-clock milliseconds, for `oldestNode()`; 0 = youngest.
    * @defaultValue the time of `join()`
@@ -189,6 +191,7 @@ const RULES: Rules<JoinOptions> = {
   },
   detection: ANYTHING,
   id: NAME,
+  instancePrefix: NAME,
   startedAt: /* @__PURE__ */ integer(0),
   meta: ANYTHING,
   minEpoch: FUNCTION,

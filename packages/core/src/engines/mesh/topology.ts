@@ -32,6 +32,7 @@ export function topologyOf(
     heardAt: (instance) => machine.heardAt(instance, host.now()),
     onlineAt: () => machine.onlineAt,
     isUnanswered: (instance) => machine.isUnanswered(instance),
+    isTrusted: (instance) => machine.isTrusted(instance),
     isUnsteady: () => machine.election.isUnsteady,
     isDiscovering: () => !machine.isDiscovered,
     isConnecting: (instance) => machine.isConnecting(instance),

@@ -299,7 +299,9 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
   }
 
   /** @internal See `openAsRoom()`. */
-  openAsRoom({ isPublic, hasServer, isFake = false }: RoomTraits): () => boolean {
+  openAsRoom(traits: RoomTraits): () => boolean {
+    const { isPublic, hasServer, hasSignaling = false, isFake = false } = traits;
+    this.#driver.hasSignaling = hasSignaling;
     this.#driver.expectsServer = hasServer && !isFake;
     this.#allowsFinal = hasServer;
     const { replica } = this.#driver;
@@ -409,6 +411,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
 export interface RoomTraits {
   readonly isPublic: boolean;
   readonly hasServer: boolean;
+  readonly hasSignaling?: boolean;
   /** Under `fakeTabs()`, the host stands in for the server. */
   readonly isFake?: boolean;
 }

@@ -28,7 +28,10 @@ export interface ActionCaller {
   readonly id: string;
   /** Changes when the member restarts or reloads, even if `id` does not. */
   readonly instance: string;
-  /** The caller's `user`, which outlives its pages. Any member can claim any user. */
+  /**
+   * The caller's `user`, which outlives its pages. It is authenticated on a room's `server` whose `authorize` names
+   * every user, unless that has `trustMembers`. Anywhere else, any member can claim any user.
+   */
   readonly user: string;
   /** The member's metadata at the time of the call. */
   readonly meta?: unknown;
@@ -40,7 +43,7 @@ export interface ActionContext {
   readonly id: string;
   /** The caller or, in a timer, the caller of the action that scheduled it. */
   readonly from: ActionCaller;
-  /** Whether a timer is running the action. */
+  /** Whether a timer is running the action. Members can also call any action directly. */
   readonly isTimer: boolean;
   /**
    * Whether the call has already run on the other side of a merge, or in the preview of a page that saved it.
@@ -118,7 +121,7 @@ export interface ReplicatedOptions<State, A extends Actions<State>> {
   readonly migrate?: (previous: any, previousVersion: number) => NoInfer<State>;
   /**
    * Identifies this member's user in `user`, `online` and `call.from.user`: 1 to 128 bytes of UTF-8.
-   * It is not authenticated.
+   * Only a room's `server` can authenticate it.
    *
    * Among devices, each user has separate saved copies, and `joinRoom()` links only the tabs of one user.
    * Pass a stable id, such as an account's: a page with a new one does not find what was saved.

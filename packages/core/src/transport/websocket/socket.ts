@@ -14,6 +14,8 @@ export interface Socket {
   readonly readyState: number;
   /** Missing in older versions of workerd. */
   readonly bufferedAmount?: number;
+  /** @internal Set by a room's server. See `LinkInfo.instancePrefix`. */
+  readonly instancePrefix?: string | undefined;
   send(data: unknown): void;
   close(code?: number, reason?: string): void;
   addEventListener(

@@ -127,7 +127,8 @@ export class SocketTransport implements Transport {
       events: {
         up: (greeting) => {
           const cost = this.#addRoute(key, greeting.instance);
-          handler.linkUp(key, { id: greeting.id, cost, route: 'WebSocket' });
+          const { instancePrefix } = socket;
+          handler.linkUp(key, { id: greeting.id, cost, route: 'WebSocket', instancePrefix });
           dialer?.onUp(greeting);
           if (this.#dialers.length === 0) this.#discovered();
         },

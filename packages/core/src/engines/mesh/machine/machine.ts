@@ -186,7 +186,10 @@ export class Machine {
     const arrival = link && open(this.#view, bytes, link);
     // The sender may be a lapsed leader that has just recovered, unless its record says otherwise.
     if (arrival?.[0].type !== 'records') this.#report();
-    if (arrival) this.#dispatch(this.#view, ...arrival);
+    if (!link || !arrival) return;
+    const sender = entryOf(this.#view, arrival[1]);
+    if (sender) sender.isTrusted = link.instancePrefix === undefined;
+    this.#dispatch(this.#view, ...arrival);
   }
 
   #dispatch(view: View, message: Message, from: string, link: Link): void {
@@ -206,7 +209,7 @@ export class Machine {
     }
   }
 
-  linkUp(peer: string, cost = 1, readRoute?: Link['readRoute']): void {
+  linkUp(peer: string, cost = 1, readRoute?: Link['readRoute'], instancePrefix?: string): void {
     const view = this.#view;
     const { links, now, options } = view;
     if (links.size >= MAX_LINKS)
@@ -215,6 +218,7 @@ export class Machine {
     // Spread out the first pings of links that open together. Later ones share a tick (M13b).
     link.pingAt += options.random() * view.intervalMs;
     link.readRoute = readRoute;
+    link.instancePrefix = instancePrefix;
     closeLink(view, peer);
     links.set(peer, link);
     wake(view);
@@ -283,6 +287,11 @@ export class Machine {
     const { self, known } = this.#view;
     if (instance === self.instance) return this.uptime(now);
     return known.get(instance)?.heardAtUptime ?? -Infinity;
+  }
+
+  /** See `Entry.isTrusted`. It stays valid after the member has gone. */
+  isTrusted(instance: string): boolean {
+    return this.#view.known.get(instance)?.isTrusted ?? false;
   }
 
   isUnanswered(instance: string): boolean {

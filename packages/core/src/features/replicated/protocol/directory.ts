@@ -3,6 +3,7 @@ import { type Member, SERVER_ID } from '../../../base/member.ts';
 import type { Environment } from './environment.ts';
 import type { Greeting, Profile } from './messages.ts';
 import { Retry } from './retry.ts';
+import { belongsTo } from './users.ts';
 
 interface Peer {
   /** `undefined` until the member has answered, and `null` if it has not opened the state. */
@@ -123,12 +124,17 @@ export class ReplicaDirectory {
     let best = leader;
     for (const { instance, status, candidate } of this.#env.members) {
       const isAvailable = candidate && status === 'alive' && !this.isHung(instance);
-      if (isAvailable && versionOf(instance) > versionOf(best)) best = instance;
+      if (isAvailable && versionOf(instance) > versionOf(best) && this.#env.trusts(instance))
+        best = instance;
     }
     return versionOf(best) < 0 ? null : best;
   }
 
+  /** @throws if an untrusted member names another user. */
   receive(from: string, message: Greeting): void {
+    const hasProfile = message.type === 'hello' || message.type === 'welcome';
+    if (hasProfile && !this.#env.trusts(from) && !belongsTo(from, message.profile.user))
+      throw new Error('the profile names another user');
     this.#syncMembers();
     const peer = this.#peers.get(from);
     if (!peer) return;

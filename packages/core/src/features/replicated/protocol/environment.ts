@@ -21,6 +21,8 @@ export interface Environment {
   readonly counters: Counters;
   /** Whether the state is that of a `joinRoom()` with a `server`. */
   readonly expectsServer: boolean;
+  /** Whether that room also has `signaling`, so that its members carry each other's calls. */
+  readonly hasSignaling: boolean;
   /** Whether `save()` keeps anything. */
   readonly savesCopy: boolean;
   /** Whether this node leads and has no reason to doubt it. */
@@ -48,6 +50,8 @@ export interface Environment {
   save(copy: NewCopy, onSaved?: () => void): void;
   /** Tells the application what a merge has changed. */
   rollBack(rollback: Rollback): void;
+  /** Whether a member may speak for any user. Only a room with a server has members that may not (D27, D28). */
+  trusts(instance: string): boolean;
   /** Whether a member is known to have left or crashed. */
   hasDeparted(instance: string): boolean;
   /** Whether messages to a member are relayed only because its link has yet to open. */

@@ -107,6 +107,8 @@ interface Messages {
   refused: { ballot: Ballot; id?: number; reason: string };
   /** The oldest calls that the sender has seen run, and that this ballot lacks. */
   replay: { ballot: Ballot; calls: readonly LoggedCall[] };
+  /** From a room's server: this ballot takes only the calls of the recipient's own user (D29). */
+  untrusted: { ballot: Ballot };
 
   /** Asks any replica for a full chunk of this ballot's log. One that lacks it does not answer. */
   'fetch-chunk': { ballot: Ballot; number: number };

@@ -295,11 +295,12 @@ export class Replica {
   }
 
   #pollMode(): void {
-    const { unsettled, backlog, savedView } = this.client;
+    const { unsettled, backlog, savedView, isUntrusted } = this.client;
+    const { version } = this;
     const head = this.#acceptor.history?.head;
     const hasBacklog = backlog.calls.length > 0;
     // Once per poll, and not on demand: code that awaits a call must still see the status that it settled in.
-    this.#mode.poll({ head, version: this.version, unsettled, hasBacklog, leader: this.#leader });
+    this.#mode.poll({ head, version, unsettled, hasBacklog, isUntrusted, leader: this.#leader });
     if (!this.#mode.canCoordinate && this.#committed)
       savedView?.follow(this.#committed, this.#definition);
     const appointed = this.#appointed;
@@ -320,6 +321,8 @@ export class Replica {
         return this.client.onReceipt(from, message);
       case 'refused':
         return this.client.onRefused(message);
+      case 'untrusted':
+        return this.client.onUntrusted(message);
       // An input has done its job by arriving.
       case 'input':
         return;

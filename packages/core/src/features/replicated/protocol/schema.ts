@@ -198,6 +198,7 @@ const messageSchema = v.variant('type', [
       v.maxLength(MAX_WINDOW_CALLS),
     ),
   }),
+  message('untrusted', { ballot }),
   message('fetch-chunk', { ballot, number: count }),
   message('chunk', { ballot, number: count, chunk }),
   message('hello', { profile }),

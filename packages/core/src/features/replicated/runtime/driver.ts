@@ -27,6 +27,7 @@ import { ServerMode, VisitorMode } from '../protocol/modes/server.ts';
 import { Replica } from '../protocol/replica.ts';
 import { withValidCalls } from '../protocol/schema.ts';
 import type { Saved } from '../protocol/snapshot.ts';
+import { prefixIn } from '../protocol/users.ts';
 import type { Frame } from '../transfer/frames.ts';
 import { Transfers } from '../transfer/transfers.ts';
 import { type Copies, openCopies } from './copies/copies.ts';
@@ -60,6 +61,7 @@ export class ReplicaDriver implements Environment {
   /** Resolves once the saved copies have been read, or reported as unusable. */
   started: Promise<void> | undefined;
   expectsServer = false;
+  hasSignaling = false;
   device = '';
   listener: DriverListener | undefined;
   /** Set once the node has left or failed, or the state has been forgotten. */
@@ -331,6 +333,16 @@ export class ReplicaDriver implements Environment {
 
   rollBack(rollback: Rollback): void {
     this.listener?.onRollback(rollback);
+  }
+
+  trusts(instance: string): boolean {
+    const { topology } = this.#node.engine;
+    if (instance === this.self || topology.kind !== 'devices') return true;
+    if (this.#isServer) return topology.isTrusted(instance);
+    if (!this.expectsServer || this.hasSignaling) return true;
+    // The server checks the prefix of whatever it relays. Only the application can add a direct link.
+    const isOtherUser = !['', prefixIn(this.self)].includes(prefixIn(instance));
+    return !isOtherUser || this.#findMember(instance)?.link === 'direct';
   }
 
   hasDeparted(instance: string): boolean {

@@ -11,6 +11,8 @@ export interface Link extends Pings {
   readonly cost: number;
   /** Returns the transport's label for this link. Only the host calls it, for `inspect()`. */
   readRoute?: (() => string | undefined) | undefined;
+  /** If set, the peer is not trusted, and can speak only for instances that start with this (D27). */
+  instancePrefix?: string | undefined;
   /** The instance from the peer's first hello, or '' until then. */
   instance: string;
   /** Whether the peer has received this node's hello. */
@@ -95,6 +97,9 @@ export function bestLink(all: Links, instance: string): Link | undefined {
   }
   return best;
 }
+
+export const canSpeakFor = ({ instancePrefix = '' }: Link, instance: string): boolean =>
+  instance.startsWith(instancePrefix);
 
 export const isIndirect = (link: Link): boolean => link.cost === Infinity;
 

@@ -43,6 +43,8 @@ export interface Entry {
   isSuspended: boolean;
   /** The key of the member's last link once that has ended, so that a late hint still applies. */
   lastPeer: string | null;
+  /** Whether the member's last message arrived over a link that can speak for anyone (D27). */
+  isTrusted: boolean;
   /** Whether a local link to the member has closed. */
   hadLocalLink: boolean;
   /** When the member first and last reported that it does not hear this node. A reply clears it (M20). */
@@ -90,6 +92,7 @@ export function createEntry(
     hiddenAt: -Infinity,
     isSuspended: false,
     lastPeer: null,
+    isTrusted: false,
     hadLocalLink: false,
     unheard: before?.unheard ?? null,
     rival: null,

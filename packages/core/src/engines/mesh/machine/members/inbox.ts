@@ -1,6 +1,6 @@
 // Decodes incoming messages and identifies their sender. Never throws on bad input.
 import { emit, violation } from '../context.ts';
-import { isAccepted, isIndirect, type Link } from '../links/links.ts';
+import { canSpeakFor, isAccepted, isIndirect, type Link } from '../links/links.ts';
 import { notePong } from '../links/pings.ts';
 import { type CodecError, VersionError } from '../wire/fields.ts';
 import { decode, type Message } from '../wire/message.ts';
@@ -60,8 +60,10 @@ export function handlePing(
 }
 
 function openRelay(view: View, relay: Message<'relay'>, link: Link): Arrival | undefined {
-  if (!isNew(view, relay)) return;
   const { origin, target, payload } = relay;
+  // This is not a violation, because an honest page passes on whatever it is given. It comes first, or a
+  // forgery would use up the sequence number of its victim's next relay.
+  if (!canSpeakFor(link, origin) || !isNew(view, relay)) return;
   const indirect = entryOf(view, origin)?.indirect;
   if (indirect) indirect.peer = link.peer;
   if (target !== view.self.instance) {

@@ -8,6 +8,7 @@ import { callsOf, packCalls, unpackCalls } from '../log.ts';
 import { MAX_REPLAYED_ID, windowOf } from '../messages.ts';
 import { Retry } from '../retry.ts';
 import type { Chunk, LoggedCall, Saved, Snapshot } from '../snapshot.ts';
+import { isPageOf } from '../users.ts';
 import {
   hasForgottenCalls,
   hasUnloggedCalls,
@@ -106,6 +107,21 @@ export class Backlog {
       formers.some((former) => hasUnloggedReplays(former, next)) ||
       hasUnloggedRevisions(next, suspects, user, logged);
     return calls.length > 0 || isTruncated ? { calls, isTruncated } : null;
+  }
+
+  /** Removes and returns the calls that were not made by a page of this member's user (D29). */
+  keepOwnCalls(): LoggedCall[] {
+    if (this.calls.length === 0) return [];
+    const isOwn = isPageOf(this.#env.user);
+    const dropped = this.calls.filter(({ from }) => !isOwn(from));
+    if (dropped.length === 0) return dropped;
+    this.#replace(
+      this.calls.filter(({ from }) => isOwn(from)),
+      [],
+    );
+    if (this.calls.length === 0) this.longReplay = null;
+    this.#sent = null;
+    return dropped;
   }
 
   #replace(missing: readonly LoggedCall[], formers: readonly Snapshot[]): void {

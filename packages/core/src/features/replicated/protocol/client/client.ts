@@ -82,6 +82,8 @@ export class ActionClient {
   #movedAt = -Infinity;
   /** The ballot whose log has no room for the backlog. Only the server, in another ballot, makes room (R13b). */
   #fullBallot: Ballot | null = null;
+  /** The server's ballot that takes only this user's calls from this page (D29). */
+  #untrustingBallot: Ballot | null = null;
   #nextDeadline = Infinity;
   #activeAt = Infinity;
 
@@ -107,6 +109,11 @@ export class ActionClient {
   get settledId(): number {
     const [oldest] = this.#pending;
     return oldest ? oldest.call.id - 1 : this.#env.counters.callId;
+  }
+
+  /** Whether the server of the published snapshot takes only this user's calls from this page. */
+  get isUntrusted(): boolean {
+    return this.published?.ballot === this.#untrustingBallot;
   }
 
   /** When `saveWaiting()` is due, or `Infinity`. */
@@ -202,6 +209,7 @@ export class ActionClient {
     const { published } = this;
     if (!published || ownerOf(published.ballot) !== coordinator) return;
     if (this.#env.expectsServer && !hasVoter(published.voters, SERVER_ID)) this.#rejectFinal();
+    if (this.isUntrusted) this.#dropOthersCalls(published);
     // A new call that overtook an older one of the same caller would keep it from being replayed.
     if (this.backlog.calls.length > 0) return this.#sendBacklog(published.ballot);
     // An upload whose calls have all been abandoned would only hold up later ones.
@@ -266,6 +274,10 @@ export class ActionClient {
     if (pending) this.#reject(pending, this.#refusalError(pending, reason));
   }
 
+  onUntrusted({ ballot }: Message<'untrusted'>): void {
+    this.#untrustingBallot = ballot;
+  }
+
   /** Rejects overdue calls. `explain` returns a sentence about the likely cause. */
   expire(explain: () => string): void {
     this.#discountPause();
@@ -320,6 +332,16 @@ export class ActionClient {
       const isRemembered = remembersSince(snapshot, pending.firstSend.time);
       pending.sentAfterIndex = isRemembered ? snapshot.horizon : 0;
     }
+  }
+
+  /** Their authors' devices replay them. If they stayed, this user's new calls would wait behind them. */
+  #dropOthersCalls(published: Snapshot): void {
+    const dropped = this.backlog.keepOwnCalls();
+    if (dropped.length === 0) return;
+    this.#save(published);
+    // This user made the call from a page that the server cannot attribute, so no device can replay it.
+    if (dropped.some(({ from }) => from.user === this.#env.user))
+      this.#reportRevision({ calls: [], isTruncated: true }, published.value);
   }
 
   #sendBacklog(ballot: Ballot): void {

@@ -31,9 +31,8 @@ export class LogFetcher {
     const request = this.#request;
     // The coordinator is asked last: it has the most to send, and can be a newcomer itself.
     const coordinator = ownerOf(ballot);
-    const sources = [...replicas.filter((each) => each !== coordinator), coordinator].filter(
-      (each) => each !== env.self,
-    );
+    const peers = replicas.filter((each) => each !== coordinator && env.trusts(each));
+    const sources = [...peers, coordinator].filter((each) => each !== env.self);
     // If nobody has the chunk, asking forever would keep an idle room busy (R19).
     if (request.attempts >= ROUNDS * sources.length || !request.retry.attempt(CHUNK_BYTES)) return;
     if (request.attempts++ > 0) this.#turn += 1;

@@ -95,7 +95,9 @@ export abstract class DevicesMode implements Mode {
    * coordinators take the members from each other before either has compared all forks.
    */
   admits(from: string, message: Message, leader: string | null): boolean {
-    if (!isRequest(message)) return message.type !== 'refused' || from === ownerOf(message.ballot);
+    if (message.type === 'refused' || message.type === 'untrusted')
+      return from === ownerOf(message.ballot);
+    if (!isRequest(message)) return true;
     const appointed = this.appoint(leader);
     if (appointed !== undefined) return from === appointed;
     if (from === this.env.self) return true;

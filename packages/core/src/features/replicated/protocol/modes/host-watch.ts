@@ -59,10 +59,11 @@ export class HostWatch {
     return isQuorum(voters, heard);
   }
 
-  /** Whether a member is not a suspect, is not hung, and has answered within `outageMs`. */
+  /** Whether a member is not a suspect, is neither hung nor ignored (D28), and has answered within `outageMs`. */
   readonly isResponsive = ({ instance, status }: Member): boolean =>
     status === 'alive' &&
     !this.#directory.isHung(instance) &&
+    this.#env.trusts(instance) &&
     // In a large room, most members are rarely pinged, so silence alone means nothing.
     !(this.#hearing.isUnanswered(instance) && this.#isLongAgo(this.#hearing.heardAt(instance)));
 

@@ -43,6 +43,8 @@ export interface ReplicaView {
   /** The snapshots whose calls settle once this device has saved them. */
   readonly unsettled: readonly Header[];
   readonly hasBacklog: boolean;
+  /** Whether the server of the published snapshot takes only this user's calls from this page. */
+  readonly isUntrusted: boolean;
   readonly leader: string | null;
 }
 

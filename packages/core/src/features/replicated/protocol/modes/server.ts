@@ -6,7 +6,8 @@ import type { ReplicaDirectory } from '../directory.ts';
 import type { Environment } from '../environment.ts';
 import { type LogRetention, nextChunkOf } from '../log.ts';
 import type { Message } from '../messages.ts';
-import type { Header, OpenSnapshot, Snapshot } from '../snapshot.ts';
+import type { Header, LoggedCall, OpenSnapshot, Snapshot } from '../snapshot.ts';
+import { belongsTo, prefixIn } from '../users.ts';
 import { hasVoter, type VoterSet } from '../voters.ts';
 import { DevicesMode } from './devices.ts';
 import { compareStakes } from './forks.ts';
@@ -19,7 +20,7 @@ import {
   type Survey,
 } from './mode.ts';
 
-/** The server's side. It always coordinates, and trusts its visitors with nothing but calls (D20, D21). */
+/** The server's side. It always coordinates, and trusts its visitors with nothing but calls (D20, D21, D27). */
 export class ServerMode implements Mode {
   readonly keepsLog = true;
   readonly canCoordinate = true;
@@ -56,6 +57,7 @@ export class ServerMode implements Mode {
 
   admits(from: string, message: Message): boolean {
     if (from === this.#env.self) return true;
+    if (!this.#env.trusts(from) && !this.#screen(from, message)) return false;
     // A visitor that voted in the server's name could commit a step before it is saved.
     if (message.type === 'promise' || message.type === 'accepted')
       return message.voter !== SERVER_ID;
@@ -87,6 +89,18 @@ export class ServerMode implements Mode {
     if (head.stake > 0 || !header || header.version > this.#version) return false;
     return header.stake > 0 && Math.max(header.stake, header.index, header.step) < FORGED_COUNT;
   }
+
+  /** Returns whether an untrusted page speaks only for its own user, and tells it that it has to (D29). */
+  #screen(from: string, message: Message): boolean {
+    if (message.type === 'calls') return belongsTo(from, message.user);
+    if (message.type !== 'promise' && message.type !== 'replay') return true;
+    const isOwn = ({ from: { instance, user } }: LoggedCall) =>
+      belongsTo(from, user) && prefixIn(instance) === prefixIn(from);
+    if (message.type === 'replay' && message.calls.every(isOwn)) return true;
+    // The answer to a promise can be lost, and the page would then repeat its replay forever.
+    this.#env.send(from, { type: 'untrusted', ballot: message.ballot });
+    return message.type === 'promise';
+  }
 }
 
 /**
@@ -97,6 +111,8 @@ export class VisitorMode extends DevicesMode {
   #isSettling = false;
   /** Why this page can only wait for the server, and when to report that. */
   #wait: { readonly reason: string; reportAt: number } | null = null;
+  /** When to report that the server lacks `trustMembers`, or `Infinity` once that is done. */
+  #reportDistrustAt: number | undefined;
 
   override poll(view: ReplicaView): void {
     super.poll(view);
@@ -104,6 +120,7 @@ export class VisitorMode extends DevicesMode {
     const { env } = this;
     this.#isSettling = hasBacklog || unsettled.some(({ voters }) => !isConfirmed(voters));
     if (!env.expectsServer) return;
+    if (view.isUntrusted && env.hasSignaling) this.#reportDistrust();
     // As coordinator, this page would migrate the state or create an empty one (D22a, D24).
     let reason: string | undefined;
     if (head && head.version < version) reason = newerPage(version, head.version);
@@ -127,6 +144,11 @@ export class VisitorMode extends DevicesMode {
   override appoint(leader: string | null): string | null | undefined {
     if (!this.env.expectsServer) return this.#server ?? super.appoint(leader);
     return this.#server ?? this.chooseSubstitute(leader);
+  }
+
+  /** Another user could otherwise put calls in this user's name into the log, which this page would later replay (D28). */
+  override admits(from: string, message: Message, leader: string | null): boolean {
+    return this.env.trusts(from) && super.admits(from, message, leader);
   }
 
   override choose(survey: Survey): Choice | null {
@@ -170,6 +192,14 @@ export class VisitorMode extends DevicesMode {
     return this.#server ?? (leader && this.directory.chooseCoordinator(leader));
   }
 
+  /** Waits a moment, because an application cannot listen until `joinRoom()` has resolved. */
+  #reportDistrust(): void {
+    this.#reportDistrustAt ??= this.env.now() + LISTENER_MS;
+    if (!this.env.isDue(this.#reportDistrustAt)) return;
+    this.#reportDistrustAt = Infinity;
+    this.env.fault('members-untrusted', UNTRUSTED);
+  }
+
   /** The server's instance, if it is responsive. It has only the room's state, and a node can have others. */
   get #server(): string | undefined {
     const { members, expectsServer } = this.env;
@@ -201,10 +231,13 @@ const newerPage = (version: number, stateVersion: number): string =>
 
 const NO_COPY =
   "This device has no copy of the room, so it waits for the room's server, which it cannot reach. Check the server URL, the network and the Worker's log";
+const UNTRUSTED =
+  "joinRoom(): this page uses signaling, where members carry each other's calls, but the room's server takes a call only from its own user. Remove signaling, or set trustMembers: true on the server, which lets any member act as any user.";
 const SERVER_VOTERS: VoterSet = { [SERVER_ID]: SERVER_ID };
 const FROM_VISITORS: readonly Message['type'][] = ['calls', 'replay', 'nack', 'fetch-chunk'];
 /** A newer page usually finds a newer Worker within this time, which is no fault. */
 const REPORT_MS = 3000;
+const LISTENER_MS = 100;
 /** How long an unused room waits for all of its visitors to say what they have. */
 const ADOPTION_MS = 5000;
 /** No real history counts this far, and a counter that overflowed would make every later step invalid. */
