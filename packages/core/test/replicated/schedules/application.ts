@@ -235,6 +235,7 @@ function openLog(world: World, node: SimNode, version: number) {
   const initialValue: State = { version, log: [], sold: [], title: '' };
   return build.replicated(node, 'log', initialValue, {
     version,
+    ...(world.has('named') && { user: node.engine.topology.device as string }),
     // Large calls replace the document, so two forks that have each made one would conflict (R34).
     overwrite: world.has('slow') ? ['add'] : [],
     migrate(previous: State, previousVersion) {

@@ -19,7 +19,7 @@ import {
   unluckyCaller,
   wipedVoter,
 } from './plays.ts';
-import type { Profile } from './world.ts';
+import type { Profile, Trait } from './world.ts';
 
 // A fault that is listed twice is twice as likely.
 const DEPARTURES: Fault[] = ['crash', 'restart', 'leave', 'resign'];
@@ -83,6 +83,18 @@ const served = {
   traits: ['forking', 'server'],
   play: chaos([...PAGES, ...PARTITIONS, ...OUTAGES, 'cut', 'noise'], [300, 8000, 25_000], 10),
 } as const;
+const outages = {
+  ...served,
+  play: chaos([...OUTAGES, ...PARTITIONS, 'isolate', 'reload'], [20_000], 10),
+};
+const disks = {
+  ...served,
+  play: chaos(['disk', 'disk', 'deploy', 'deploy', 'reload'], [100, 8000]),
+};
+const withNames = (profile: Profile, ...traits: Trait[]): Profile => ({
+  ...profile,
+  traits: [...served.traits, 'named', ...traits],
+});
 
 export const PROFILES = {
   tabs: { ...tabs, size: [1, 4] },
@@ -219,23 +231,25 @@ export const PROFILES = {
   },
 
   server: served,
-  'server-outages': {
-    ...served,
-    play: chaos([...OUTAGES, ...PARTITIONS, 'isolate', 'reload'], [20_000], 10),
-  },
+  'server-outages': outages,
   'server-meeting': { ...served, traits: ['forking', 'server', 'idle'], play: meetingInOutage },
   'server-waiting': {
     ...served,
     traits: ['forking', 'server', 'renaming'],
     play: endsWhileWaiting,
   },
-  'server-disks': {
-    ...served,
-    play: chaos(['disk', 'disk', 'deploy', 'deploy', 'reload'], [100, 8000]),
-  },
+  'server-disks': disks,
   'server-selective': { ...served, traits: ['forking', 'server', 'selective', 'impatient'] },
   'server-slow': { ...served, traits: ['forking', 'server', 'chunked', 'slow'] },
   'server-versions': { ...served, traits: ['forking', 'server', 'versions'] },
+
+  named: withNames(served),
+  'named-outages': withNames(outages),
+  'named-waiting': withNames({ ...served, play: endsWhileWaiting }, 'renaming'),
+  'named-disks': withNames(disks),
+  'named-selective': withNames(served, 'selective', 'impatient'),
+  'named-slow': withNames(served, 'chunked', 'slow'),
+  'named-versions': withNames(served, 'versions'),
 } satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof PROFILES;

@@ -1,9 +1,11 @@
 import { SERVER_ID } from '../../../src/base/member.ts';
 import type { Message } from '../../../src/features/replicated/protocol/messages.ts';
+import { instancePrefixOf } from '../../../src/features/replicated/protocol/users.ts';
 import { highestId, oldestNode, quorum } from '../../../src/index.ts';
 import type { MemoryJournals } from '../../../src/store/memory-journal.ts';
 import { type SimNode, type Simulation, simulate } from '../../../src/testing/index.ts';
 import { between, seededRandom } from '../../../src/testing/simulator/sim-random.ts';
+import { removeSignaling, requireLogins } from '../logins.ts';
 import type { Mode } from '../room.ts';
 import { Application } from './application.ts';
 import type { Build } from './build.ts';
@@ -19,11 +21,13 @@ export interface Profile {
   play(world: World): Promise<void>;
 }
 
-type Trait =
+export type Trait =
   /** Any member's calls may be replayed and rejected, as long as it is told. */
   | 'forking'
   /** One more node is the room's server. It makes no calls, and only its disk can fail. */
   | 'server'
+  /** The server names each device's user, and pages have no signaling. */
+  | 'named'
   /** The log has small chunks, so a newcomer has several to fetch. */
   | 'chunked'
   /** A merge can come before a newcomer has its log. Calls may be lost, but not silently. */
@@ -81,6 +85,9 @@ export class World {
   readonly #random: () => number;
   /** How far each device's wall clock is ahead. */
   readonly #wallClocks = new Map<string, number>();
+  /** The device of each node, which in a room with named users is also its user. */
+  readonly #devices = new Map<string, string>();
+  #removeLinks: (() => void) | undefined;
   #eventCount = 0;
 
   constructor(build: Build, profile: Profile, seed: number, isTraced: boolean) {
@@ -100,8 +107,12 @@ export class World {
       seed,
       nodes: 0,
       ...(profile.mode === 'tabs' ? { engine: 'tabs' } : { election }),
-      started: (node) => this.applications.push(new Application(this, node)),
+      started: (node) => {
+        if (this.has('named') && node.id === SERVER_ID) requireLogins(node, this.#deviceOf);
+        this.applications.push(new Application(this, node));
+      },
     });
+    if (this.has('named')) this.#removeLinks = removeSignaling(this.sim, this.#deviceOf);
     while (this.sim.ids.length < size) this.addNode();
     if (this.has('server')) this.sim.add(SERVER_ID);
   }
@@ -116,7 +127,11 @@ export class World {
       sibling && sibling !== SERVER_ID ? this.on(sibling).observer.device : (listed ?? id);
     const jumpMs = this.#wallClocks.get(device) ?? this.between(0, 60_000);
     this.#wallClocks.set(device, jumpMs);
-    return sim.add(id, { device, clock: { jumpMs } }).id;
+    this.#devices.set(id, device);
+    const prefix = this.has('named') && { instancePrefix: instancePrefixOf(device) };
+    sim.add(id, { device, clock: { jumpMs }, ...prefix });
+    this.#removeLinks?.();
+    return id;
   }
 
   /** Advances time by a random duration in the range. */
@@ -178,6 +193,8 @@ export class World {
     };
     await sim.runUntil(isOver, { withinMs: ms + 1 });
   }
+
+  readonly #deviceOf = (id: string): string => this.#devices.get(id) as string;
 }
 
 const LIVELOCK_EVENTS = 500_000;

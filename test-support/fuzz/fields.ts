@@ -1,0 +1,41 @@
+import type { Dice } from './dice.ts';
+
+/** Changes `message` in place. `donor` is another valid message, which supplies names and values. */
+type Edit = (message: object, donor: object, dice: Dice) => void;
+type Slot = readonly [parent: object, key: string, value: unknown];
+
+export const FIELD_EDITS: Record<string, Edit> = {
+  'field added'(message, donor, dice) {
+    const [, key, value] = dice.pick(slotsOf(donor));
+    Reflect.set(dice.pick(slotsOf(message))[0], key, value);
+  },
+  /** Finds code that tells messages apart by their fields. */
+  'fields merged'(message, donor) {
+    Object.assign(message, { ...donor, ...message });
+  },
+  'field removed'(message, _, dice) {
+    const [parent, key] = dice.pick(slotsOf(message));
+    Reflect.deleteProperty(parent, key);
+  },
+  'field damaged'(message, _, dice) {
+    const [parent, key] = dice.pick(slotsOf(message));
+    Reflect.set(parent, key, dice.pick(JUNK));
+  },
+  /** Usually leaves the message well formed, so that it gets past the parser. */
+  'field replaced'(message, donor, dice) {
+    const [parent, key, old] = dice.pick(slotsOf(message));
+    const similar = slotsOf(donor).filter(([, , value]) => typeof value === typeof old);
+    if (similar.length > 0) Reflect.set(parent, key, dice.pick(similar)[2]);
+  },
+};
+
+/** Every field and item, at any depth. */
+function slotsOf(parent: unknown): Slot[] {
+  if (typeof parent !== 'object' || parent === null) return [];
+  return Object.entries(parent).flatMap(([key, value]) => [
+    [parent, key, value],
+    ...slotsOf(value),
+  ]);
+}
+
+const JUNK = [null, -1, 0, 0.5, 2 ** 40, 2 ** 53, '', '__proto__', [], {}, [[]], true];
