@@ -220,8 +220,9 @@ export const PROJECTS = [
   },
   {
     name: 'fuzz',
-    description: 'mutated messages for the mesh, the signaling hub and private rooms',
-    seconds: 20,
+    description:
+      "mutated messages for the mesh, a room's server, the signaling hub and private rooms",
+    seconds: 40,
     isRandomized: true,
     include: ['**/fuzz/*.test.ts'],
   },

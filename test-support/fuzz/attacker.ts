@@ -1,13 +1,20 @@
 import type { Dice } from './dice.ts';
+import { FIELD_EDITS } from './fields.ts';
 
-/** A parser of remote input, with a generator of valid messages for it. */
-export interface Target<Message extends object> {
-  /** The message types that a run must get accepted. */
-  readonly types: readonly string[];
+/** A generator of valid messages. */
+export interface Source<Message extends object> {
+  /** Whether `encode()` takes any JSON, so that fields can be added, removed and changed. */
+  readonly isJson?: boolean;
   make(): Message;
   /** Returns a second valid message, to swap fields with `first`. */
   another(first: Message): Message;
   encode(message: Message): Uint8Array;
+}
+
+/** A parser of remote input, with a generator of valid messages for it. */
+export interface Target<Message extends object> extends Source<Message> {
+  /** The message types that a run must get accepted. */
+  readonly types: readonly string[];
   /** Returns the message's type if it was accepted, or `null`. Throwing fails the test. */
   receive(bytes: Uint8Array): string | null;
   /** Lets everything expire that should, before the heap is measured. */
@@ -21,16 +28,17 @@ const MAX_NOISE_BYTES = 200;
 /** Mutates a target's valid messages. */
 export class Attacker<Message extends object> {
   readonly #dice: Dice;
-  readonly #target: Target<Message>;
+  readonly #target: Source<Message>;
   #past: Uint8Array[] = [];
 
-  constructor(dice: Dice, target: Target<Message>) {
+  constructor(dice: Dice, target: Source<Message>) {
     this.#dice = dice;
     this.#target = target;
   }
 
   /** Returns the next message and the mutation applied to it. */
   next(): { kind: string; bytes: Uint8Array } {
+    if (this.#target.isJson && !this.#dice.once(4)) return this.#editFields();
     const [kind, mutate] = this.#dice.pick(KINDS);
     const valid = this.#target.make();
     const bytes = mutate(this.#target.encode(valid), {
@@ -46,6 +54,13 @@ export class Attacker<Message extends object> {
   /** Clears the replay buffer so that heap measurements exclude it. */
   forget(): void {
     this.#past = [];
+  }
+
+  #editFields(): { kind: string; bytes: Uint8Array } {
+    const [kind, edit] = this.#dice.pick(Object.entries(FIELD_EDITS));
+    const message = structuredClone(this.#target.make());
+    edit(message, structuredClone(this.#target.another(message)), this.#dice);
+    return { kind, bytes: this.#target.encode(message) };
   }
 
   /** Copies `message`, replacing one field, possibly nested, with the one from `other`. */
