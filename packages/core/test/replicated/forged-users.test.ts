@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { SERVER_ID } from '../../src/base/member.ts';
-import { encode } from '../../src/engines/mesh/machine/wire/message.ts';
-import { WEIGHTLESS } from '../../src/engines/mesh/machine/wire/record.ts';
+import { asMessage, encode } from '../../src/engines/mesh/machine/wire/message.ts';
+import { type MemberRecord, WEIGHTLESS } from '../../src/engines/mesh/machine/wire/record.ts';
 import { headerOf, type Snapshot } from '../../src/features/replicated/protocol/snapshot.ts';
 import { REPLICATION_CHANNEL } from '../../src/node/channel.ts';
+import type { SimNode } from '../../src/testing/index.ts';
 import { driverOf } from './logins.ts';
 import { type NamedRoomOptions, namedRoom, usedRoom } from './named-room.ts';
 import { drive } from './room.ts';
@@ -47,6 +48,16 @@ async function attackedRoom(options: NamedRoomOptions) {
   };
 }
 
+function recordOf({ id, instance }: SimNode): MemberRecord {
+  return {
+    ...{ id, instance, incarnation: 1, startedAt: 1, birth: 1, meta: '', ...WEIGHTLESS },
+    ...{ candidate: true, hidden: false, hasJob: false, failedTurns: 0 },
+    ...{ claimed: 0, succeeds: 0, yielded: 0 },
+    status: 'alive',
+    reason: 'elected',
+  };
+}
+
 type Room = Awaited<ReturnType<typeof attackedRoom>>;
 
 const isForged = async ({ sim, server }: Room): Promise<boolean> => {
@@ -77,14 +88,7 @@ const ATTACKS: Record<string, (room: Room) => Promise<boolean>> = {
   },
 
   "D27: greets the server with Ada's instance"(room) {
-    const { instance } = room.ada.node;
-    const self = {
-      ...{ id: 'ada', instance, incarnation: 1, startedAt: 1, birth: 1, meta: '', ...WEIGHTLESS },
-      ...{ candidate: true, hidden: false, hasJob: false, failedTurns: 0 },
-      ...{ claimed: 0, succeeds: 0, yielded: 0 },
-      status: 'alive',
-      reason: 'elected',
-    } as const;
+    const self = recordOf(room.ada.node);
     const hello = { fingerprint: 'rank/oldest-node', known: true, self, records: [] };
     driverOf(room.server.node).input((machine) => machine.linkUp('bob#second'));
     room.write(encode({ type: 'hello', ...hello }), 'bob#second');
@@ -170,6 +174,21 @@ describe('an admitted user with a modified page', () => {
     await drive(sim, bob.actions.addLater('real'));
     await sim.run(1000);
     expect(server.value).toEqual(['ada: first', 'bob: second', 'timer of bob: real']);
+  });
+
+  it("R18: cannot make the server's own step invalid with metadata that grows when it is parsed", async () => {
+    const { write, server, bob } = await attackedRoom({});
+    const meta = `[${range(204).map(() => '1e20')}]`;
+    write(encode(asMessage({ ...recordOf(bob.node), incarnation: 1000, meta })));
+    await bob.add('third');
+    expect(server.value.at(-1)).toBe('bob: third');
+  });
+
+  it('D27: cannot fill the caller table with instances that take kilobytes as JSON', async () => {
+    const { sim, tap, server, replay, bob } = await attackedRoom({});
+    tap.inject('bob', SERVER_ID, replay(bob.node.instance.padEnd(512, '\u0001'), 'bob'));
+    await sim.run(1000);
+    expect(server.value).toEqual(['ada: first', 'bob: second']);
   });
 
   it('D27: can act as anyone if authorize names no user for him', async () => {

@@ -10,6 +10,7 @@ import {
   type Caller,
   type Invocation,
   MAX_ACTION_BYTES,
+  MAX_CALLER_META_BYTES,
   MAX_STATE_BYTES,
   type Snapshot,
 } from './snapshot.ts';
@@ -84,7 +85,7 @@ export function callerOf({ id, instance, meta }: Member, user: string): Caller {
 /** Metadata that a snapshot cannot hold, such as a `__proto__` key, must not block the caller. */
 function copyMeta(meta: unknown): Json {
   try {
-    return toJson(meta, { operation: 'call.from', label: 'meta', maxBytes: MAX_ACTION_BYTES });
+    return toJson(meta, { operation: 'call.from', label: 'meta', maxBytes: MAX_CALLER_META_BYTES });
   } catch {
     // The action still runs, and sees a caller without metadata.
     return null;

@@ -3,6 +3,7 @@ import { isSameStamp, NO_STAMP, type Stamp } from './ballot.ts';
 import { applyDelta, createDelta } from './delta.ts';
 import { withChunk, withoutFullChunks } from './log.ts';
 import type { Delta, Update } from './messages.ts';
+import { checkSnapshot } from './schema.ts';
 import type { Chunk, Snapshot } from './snapshot.ts';
 
 /** A snapshot and the most recent deltas that led to it. Immutable. */
@@ -26,10 +27,11 @@ export function extendHistory(history: History, next: Snapshot): History {
 /**
  * Applies as much of an update as fits. A delta applies only to the exact stamp that it names (R5).
  *
- * @throws if a delta is malformed.
+ * @throws if the snapshot or a delta is malformed.
  */
 export function applyUpdate(history: History | null, update: Update): History | null {
-  let result = update.snapshot ? startHistory(update.snapshot) : history;
+  // A coordinator's own snapshot has not been parsed. If it were invalid, its journal could never be read again.
+  let result = update.snapshot ? startHistory(checkSnapshot(update.snapshot)) : history;
   for (const delta of update.deltas) {
     if (result && isSameStamp(delta.base, result.head))
       result = append(result, applyDelta(result.head, delta), delta);

@@ -5,7 +5,13 @@ import { FINGERPRINT_LENGTH } from '../value/fingerprint.ts';
 import { depthOf, isObject, MAX_VALUE_DEPTH, sizeOf, toJson } from '../value/json.ts';
 import { MAX_LOG_CHUNKS, MAX_RECENT_CALLERS } from './log.ts';
 import { MAX_BATCH_ENTRIES, MAX_REPLAYED_ID, MAX_WINDOW_CALLS, type Message } from './messages.ts';
-import { type Chunk, MAX_ACTION_BYTES, type Saved, type Snapshot } from './snapshot.ts';
+import {
+  type Chunk,
+  MAX_ACTION_BYTES,
+  MAX_CALLER_META_BYTES,
+  type Saved,
+  type Snapshot,
+} from './snapshot.ts';
 
 /** Skips immutable objects that have passed before, so that validating a step costs little. */
 function cached(schema: v.GenericSchema) {
@@ -40,7 +46,12 @@ const payload = (maxBytes: number) =>
   v.optional(v.custom((value) => sizeOf(value) <= maxBytes && depthOf(value) <= MAX_VALUE_DEPTH));
 const callId = v.pipe(count, v.maxValue(MAX_REPLAYED_ID));
 const call = { id: count, name: text, input: payload(MAX_ACTION_BYTES), sentAt: v.optional(count) };
-const caller = v.strictObject({ id: text, instance: text, user: text, meta: payload(4096) });
+const caller = v.strictObject({
+  id: text,
+  instance: text,
+  user: text,
+  meta: payload(MAX_CALLER_META_BYTES),
+});
 const fingerprint = v.pipe(v.string(), v.regex(new RegExp(`^[\\w-]{${FINGERPRINT_LENGTH}}$`)));
 const logged = {
   ...call,

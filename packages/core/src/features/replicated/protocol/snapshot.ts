@@ -149,5 +149,7 @@ export function headerOf(header: Header): Header {
 
 /** The value and its timers, as JSON. With the caller table and the log, a snapshot fits into one message. */
 export const MAX_STATE_BYTES = 4 * 1024 * 1024;
+/** A caller's `meta` as JSON, which can be longer than the text that it was parsed from. */
+export const MAX_CALLER_META_BYTES = 4096;
 /** An action's input, result or error, as JSON. */
 export const MAX_ACTION_BYTES = 1024 * 1024;

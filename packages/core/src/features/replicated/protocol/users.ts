@@ -12,7 +12,7 @@ export const prefixIn = (instance: string): string =>
   instance.slice(0, instance.indexOf(SEPARATOR) + 1);
 
 export const belongsTo = (instance: string, user: string): boolean =>
-  instance.startsWith(instancePrefixOf(user));
+  hasPrefix(instance, instancePrefixOf(user));
 
 /**
  * Returns a test for the callers that are pages of `user`. The name alone is not enough: a replay with a
@@ -20,7 +20,11 @@ export const belongsTo = (instance: string, user: string): boolean =>
  */
 export function isPageOf(user: string): (caller: Caller) => boolean {
   const prefix = instancePrefixOf(user);
-  return (caller) => caller.user === user && caller.instance.startsWith(prefix);
+  return (caller) => caller.user === user && hasPrefix(caller.instance, prefix);
 }
+
+/** The rest is checked too, or invented instances could make the caller table too large to send. */
+const hasPrefix = (instance: string, prefix: string): boolean =>
+  instance.startsWith(prefix) && /^[\w-]{1,32}$/.test(instance.slice(prefix.length));
 
 const SEPARATOR = '.';

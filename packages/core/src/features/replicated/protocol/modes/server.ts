@@ -7,7 +7,7 @@ import type { Environment } from '../environment.ts';
 import { type LogRetention, nextChunkOf } from '../log.ts';
 import type { Message } from '../messages.ts';
 import type { Header, LoggedCall, OpenSnapshot, Snapshot } from '../snapshot.ts';
-import { belongsTo, prefixIn } from '../users.ts';
+import { belongsTo } from '../users.ts';
 import { hasVoter, type VoterSet } from '../voters.ts';
 import { DevicesMode } from './devices.ts';
 import { compareStakes } from './forks.ts';
@@ -95,7 +95,7 @@ export class ServerMode implements Mode {
     if (message.type === 'calls') return belongsTo(from, message.user);
     if (message.type !== 'promise' && message.type !== 'replay') return true;
     const isOwn = ({ from: { instance, user } }: LoggedCall) =>
-      belongsTo(from, user) && prefixIn(instance) === prefixIn(from);
+      belongsTo(from, user) && belongsTo(instance, user);
     if (message.type === 'replay' && message.calls.every(isOwn)) return true;
     // The answer to a promise can be lost, and the page would then repeat its replay forever.
     this.#env.send(from, { type: 'untrusted', ballot: message.ballot });
