@@ -1,6 +1,7 @@
 import { type FaultCode, join } from '@doyen/core';
 import {
   type DurableObjectStorage,
+  FaultWarnings,
   formatDuration,
   openPresence,
   SERVER_ID,
@@ -54,10 +55,12 @@ export async function joinAsMember(
     node.addEventListener('statechange', () => {
       if (node.state === 'failed') failure.reject(new Error("The room's node has failed."));
     });
+    // A visitor can cause faults at any rate, for example with timers that fail.
+    const warnings = new FaultWarnings();
     node.addEventListener('fault', ({ code, message, cause }) => {
       const error = Object.assign(new Error(message, { cause }), { code });
       if (FATAL_FAULTS.includes(code)) failure.reject(error);
-      else listener.onError(error);
+      else if (warnings.admit(error, Date.now())) listener.onError(error);
     });
     await Promise.race([failure.promise, state.ready()]);
     failure.promise.catch((error) => {

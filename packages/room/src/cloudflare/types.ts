@@ -29,7 +29,11 @@ export interface DurableRoomOptions<State, A extends Actions<State>>
   readonly trustMembers?: boolean;
   /** The origins that may connect. @defaultValue the Worker's own, and on localhost any local port */
   readonly origins?: Origins;
-  /** Called when `authorize` or the storage fails, and with the room's other faults. @defaultValue console.error */
+  /**
+   * Called when `authorize` or the storage fails, and with the room's other faults: up to five different ones of
+   * each code in a minute.
+   * @defaultValue console.error
+   */
   readonly onError?: (error: unknown) => void;
 }
 

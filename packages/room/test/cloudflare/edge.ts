@@ -13,6 +13,10 @@ import { joinRoom, type RoomOptions } from '../../src/index.ts';
 const actions = {
   add: (list: string[], item: string) => void list.push(item),
   sign: (list: string[], _: undefined, call: ActionContext) => void list.push(call.from.user),
+  failLater: (_: string[], __: undefined, call: ActionContext) => void call.after(1, 'fail'),
+  fail(): void {
+    throw new Error('Failed');
+  },
   addLater: (_: string[], ms: number, call: ActionContext) => void call.after(ms, 'add', 'timer'),
 };
 

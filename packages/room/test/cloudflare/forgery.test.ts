@@ -65,3 +65,13 @@ test.concurrent('D30: trustMembers must be a boolean', async (context) => {
   await edge.deploy({ TRUST: '"yes"' });
   context.expect(await edge.ask('stored')).toMatch(/^TypeError.*trustMembers must be/);
 });
+
+test.concurrent("D27: a member who causes one fault after another does not flood the Worker's log", async (context) => {
+  const { expect } = context;
+  const edge = await startEdge(context);
+  const bob = await edge.visit('bob');
+  for (let count = 0; count < 20; count++) await bob.actions.failLater();
+  await bob.actions.addLater(1);
+  await expect.poll(() => bob.value).toEqual(['timer']);
+  expect(await edge.ask('errors')).toEqual(['timer-failed']);
+});

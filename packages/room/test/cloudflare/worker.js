@@ -33,6 +33,10 @@ export class Room extends durableRoom((env) => ({
   actions: {
     add: (list, item) => void list.push(item),
     sign: (list, _, call) => void list.push(call.from.user),
+    failLater: (_, __, call) => void call.after(1, 'fail'),
+    fail() {
+      throw new Error('Failed');
+    },
     addLater: (_, ms, call) => void call.after(ms, 'add', 'timer'),
   },
   version: Number(env.VERSION ?? 0),
