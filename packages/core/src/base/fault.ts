@@ -43,8 +43,8 @@
  * - `outdated-version`: a newer member has migrated the state. Reload or upgrade this one.
  * - `awaiting-server`: this page cannot act until the room's `server` answers, because it has no copy or has a
  *   newer `version`. Check that the Worker is reachable and up to date.
- * - `members-untrusted`: this page uses `signaling`, but the room's server takes a call only from its own user. Remove
- *   `signaling`, or set `trustMembers: true` on the server.
+ * - `members-untrusted`: this page uses `signaling`, so peers can forge its calls, although the room's server expects to know who called.
+ *   Remove `signaling` if actions check roles, and otherwise set `trustMembers: true` on the server.
  *
  * Browser:
  * - `no-web-locks`: Web Locks are unavailable, so failover after a crash takes seconds. Serve the page over HTTPS.

@@ -125,7 +125,7 @@ test("D27: the guide's board has an owner, an editor and a viewer", async () => 
   const ada = await visit('ada');
   await ada.actions.create(undefined, { final: true });
   const [bob, cat] = [await visit('bob'), await visit('cat')];
-  await cat.actions.create(undefined);
+  await expect(cat.actions.create(undefined)).rejects.toThrow('already has an owner');
   await expect(cat.actions.addEditor('cat')).rejects.toThrow('Only the owner');
   await ada.actions.addEditor('bob');
   await expect(cat.actions.addCard('Spam')).rejects.toThrow('only view');

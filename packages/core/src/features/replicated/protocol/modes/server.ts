@@ -232,7 +232,7 @@ const newerPage = (version: number, stateVersion: number): string =>
 const NO_COPY =
   "This device has no copy of the room, so it waits for the room's server, which it cannot reach. Check the server URL, the network and the Worker's log";
 const UNTRUSTED =
-  "joinRoom(): this page uses signaling, where members carry each other's calls, but the room's server takes a call only from its own user. Remove signaling, or set trustMembers: true on the server, which lets any member act as any user.";
+  "joinRoom(): this page uses signaling, so anyone who can join that way can forge its user's calls, although the room's server expects to know who called. Remove signaling if actions check roles. Otherwise set trustMembers: true on the server, so that members can carry each other's calls.";
 const SERVER_VOTERS: VoterSet = { [SERVER_ID]: SERVER_ID };
 const FROM_VISITORS: readonly Message['type'][] = ['calls', 'replay', 'nack', 'fetch-chunk'];
 /** A newer page usually finds a newer Worker within this time, which is no fault. */
