@@ -28,11 +28,34 @@ export function watchPage(listener: PageListener, signal?: AbortSignal): void {
 
   // `beforeunload` and `unload` are avoided because they disable the back/forward cache.
   if (online) on(globalThis, 'online', () => online());
-  if (hide) on(globalThis, 'pagehide', (event) => hide(isCached(event)));
+  if (hide) afterPageHide((event) => hide(isCached(event)), signal);
   if (show) on(globalThis, 'pageshow', (event) => isCached(event) && show());
   if (visibility) on(document, 'visibilitychange', () => visibility(document.visibilityState));
   if (freeze) on(document, 'freeze', () => freeze());
   if (resume) on(document, 'resume', () => resume());
+}
+
+/**
+ * Calls `listener` after the application's own listeners for an unload, which may have been added later. A node
+ * that had already left could not send the edits that they save (B2d).
+ */
+function afterPageHide(listener: (event: Event) => void, signal: AbortSignal | undefined): void {
+  const options = signal && { signal };
+  // Not `visibilityState` during `pagehide`, which WebKit has changed before it fires the event.
+  let isHidden = false;
+  const onPageHide = (event: Event): void => {
+    // A visible page gets `visibilitychange` afterward, unless a script has dispatched this event.
+    if (isHidden || !event.isTrusted) return listener(event);
+    addEventListener('visibilitychange', () => listener(event), { ...options, once: true });
+  };
+  // A hidden page gets no later event, so its listener moves to the end of the list.
+  const listenLast = (): void => {
+    isHidden = isPageHidden();
+    globalThis.removeEventListener?.('pagehide', onPageHide);
+    globalThis.addEventListener?.('pagehide', onPageHide, options);
+  };
+  listenLast();
+  globalThis.document?.addEventListener?.('visibilitychange', listenLast, options);
 }
 
 /** Always `false` outside a page. */
