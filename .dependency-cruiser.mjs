@@ -133,6 +133,7 @@ const rules = [
 
   ...folders('yjs', '^packages/yjs/src/', ['common/'], {
     membership: [],
+    socket: [],
     peers: [],
     upstream: [],
     server: [],

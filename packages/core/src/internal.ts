@@ -17,6 +17,7 @@ export { SERVER_ID } from './base/member.ts';
 export { type Deferred, withResolvers } from './base/promise.ts';
 export { RateLimiter } from './base/rate-limiter.ts';
 export { redactUrls } from './base/redact.ts';
+export { isBoolean, isString, messageGuard } from './base/schema.ts';
 export {
   ANYTHING,
   BOOLEAN,
@@ -55,6 +56,7 @@ export { instancePrefixOf } from './features/replicated/protocol/users.ts';
 export { shortHash } from './features/replicated/value/hash.ts';
 export { handOverService } from './features/service/hand-over.ts';
 export { adviseHandover, runOnLeader } from './node/advise.ts';
+export { MAX_MESSAGE_BYTES } from './node/channel.ts';
 export { FaultWarnings } from './node/fault-warnings.ts';
 export type { Advisor, Proposal } from './node/feature.ts';
 export { watchPage } from './platform/page-lifecycle.ts';

@@ -7,3 +7,8 @@ export type { ProviderFault, ProviderFaultCode } from './common/fault.ts';
 export type { ProviderOptions } from './common/options.ts';
 export type { Status } from './common/status.ts';
 export { type DoyenProvider, doyenProvider, type ProviderEvents } from './provider.ts';
+export {
+  type NodeSocketOptions,
+  sharedSocket,
+  type TabsSocketOptions,
+} from './socket/shared-socket.ts';

@@ -1,0 +1,167 @@
+import { Cursors } from './cursors.ts';
+import type { Delivery } from './host.ts';
+import { type Closure, DROPPED, type Frame, type Reply, type Request } from './messages.ts';
+import { isCustom, type Protocol, readHead } from './protocols/protocol.ts';
+
+/** Why a socket cannot share a connection. */
+export type UnshareReason =
+  | Extract<Reply, { type: 'unshare' }>['reason']
+  | 'join-failed'
+  | 'no-leader'
+  | 'node-ended'
+  | 'storage-cleared';
+
+/** The WebSocket that an attachment serves. After `onClose()` or `onUnshare()`, nothing is called. */
+export interface AttachmentListener {
+  /** Called again after every move. */
+  onOpen(subprotocol: string): void;
+  onMessage(frame: Frame): void;
+  onClose(closure: Closure): void;
+  onUnshare(reason: UnshareReason, cause?: unknown): void;
+}
+
+/** What an attachment needs from its page. */
+export interface Postbox {
+  /** `null` while there is no leader. */
+  readonly leader: string | null;
+  send(member: string, id: number, request: Request): Delivery;
+  remove(attachment: Attachment): void;
+}
+
+/**
+ * A page's side of one socket. When the leader changes, it moves to the new one's connection and reports
+ * `open` again, so that the provider shakes hands itself. Replaying the first handshake would send an expired
+ * token, and download the whole document (Y31).
+ */
+export class Attachment {
+  /** Changes with the leader, so that late replies from an earlier one find no socket. */
+  id = 0;
+  /** Whether the leader has taken on this `id`. */
+  isAccepted = false;
+  readonly #protocol: Protocol;
+  readonly #postbox: Postbox;
+  readonly #listener: AttachmentListener;
+  readonly #cursors: Cursors;
+  #leader: string | null = null;
+  /** `null` until the socket has opened, and during a move. */
+  #connection: number | null = null;
+  #hasOpened = false;
+  #hasEnded = false;
+  /** The application's own frames during a move. The handshake makes up for all others. */
+  readonly #held: Frame[] = [];
+  #heldBytes = 0;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(protocol: Protocol, postbox: Postbox, listener: AttachmentListener) {
+    this.#protocol = protocol;
+    this.#postbox = postbox;
+    this.#listener = listener;
+    this.#cursors = new Cursors(protocol, {
+      toProvider: (frame) => void (this.#hasEnded || listener.onMessage(frame)),
+      toServer: (frame) => this.write(frame),
+    });
+  }
+
+  /** Attaches to the current leader, or waits for one. */
+  attach(): void {
+    this.#detach();
+    this.id = ++attachmentCount;
+    this.#leader = this.#postbox.leader;
+    this.#request(MAX_ATTACH_ATTEMPTS);
+  }
+
+  write(frame: Frame): void {
+    if (this.#hasEnded) return;
+    const head = readHead(this.#protocol, frame);
+    const farewell = head && this.#cursors.onSent(head);
+    const connection = this.#connection;
+    if (connection !== null) {
+      const delivery = this.#send({ type: 'write', connection, frame, farewell });
+      if (delivery === 'too-large') this.unshare(delivery);
+      // A leader that has just gone cannot be reached either, but then a move follows.
+      else if (delivery === 'lost') this.#onLoss();
+    } else if (isCustom(this.#protocol, head)) {
+      this.#held.push(frame);
+      this.#heldBytes += frame.length + FRAME_OVERHEAD_BYTES;
+      if (this.#heldBytes > MAX_HELD_BYTES) this.fail(DROPPED);
+    }
+  }
+
+  onReply(reply: Reply): void {
+    if (reply.type === 'accepted') {
+      this.isAccepted = true;
+      clearTimeout(this.#timer);
+    } else if (reply.type === 'open') this.#onOpen(reply);
+    else if (reply.type === 'close') this.fail(reply);
+    else if (reply.type === 'unshare') this.unshare(reply.reason);
+    else if (this.#connection !== null) {
+      this.#listener.onMessage(reply.frame);
+      const head = readHead(this.#protocol, reply.frame);
+      if (head && !this.#hasEnded) this.#cursors.onDelivered(head);
+    }
+  }
+
+  fail({ code, reason, wasClean, hasError }: Closure): void {
+    if (this.end()) this.#listener.onClose({ code, reason, wasClean, hasError });
+  }
+
+  unshare(reason: UnshareReason, cause?: unknown): void {
+    if (this.end()) this.#listener.onUnshare(reason, cause);
+  }
+
+  /** Returns `false` if the attachment had already ended. */
+  end(): boolean {
+    if (this.#hasEnded) return false;
+    this.#hasEnded = true;
+    this.#detach();
+    this.#cursors.close();
+    this.#postbox.remove(this);
+    return true;
+  }
+
+  /** Counts attempts instead of time, so that a pause of this page is not taken for the leader's silence. */
+  #request(attemptsLeft: number): void {
+    if (attemptsLeft === 0) return this.unshare('no-leader');
+    this.#timer = setTimeout(() => this.#request(attemptsLeft - 1), ATTACH_RETRY_MS);
+    this.#send({ type: 'attach', isMoved: this.#hasOpened });
+  }
+
+  #onOpen({ connection, protocol }: Extract<Reply, { type: 'open' }>): void {
+    const { id } = this;
+    // The provider may answer its own removal, which has to wait for its handshake.
+    this.#connection = null;
+    if (this.#hasOpened) this.#cursors.onMoved();
+    if (this.#hasEnded || id !== this.id) return;
+    this.#hasOpened = true;
+    this.#connection = connection;
+    this.#listener.onOpen(protocol);
+    this.#heldBytes = 0;
+    for (const frame of this.#held.splice(0)) this.write(frame);
+  }
+
+  /** Stops writing, because the server must not get later edits without the lost one. */
+  #onLoss(): void {
+    this.#connection = null;
+    this.#timer = setTimeout(() => this.fail(DROPPED), ATTACH_RETRY_MS);
+  }
+
+  #detach(): void {
+    clearTimeout(this.#timer);
+    this.#send({ type: 'detach' });
+    this.#leader = this.#connection = null;
+    this.isAccepted = false;
+  }
+
+  #send(request: Request): Delivery {
+    return this.#leader === null ? 'lost' : this.#postbox.send(this.#leader, this.id, request);
+  }
+}
+
+let attachmentCount = 0;
+
+const ATTACH_RETRY_MS = 1000;
+/** Long enough for a hung leader to be replaced. */
+const MAX_ATTACH_ATTEMPTS = 10;
+const MAX_HELD_BYTES = 16 * 1024 * 1024;
+/** Charged for each held frame, so that empty ones are bounded too. */
+const FRAME_OVERHEAD_BYTES = 64;

@@ -1,0 +1,183 @@
+import { type Closure, DROPPED, type Frame } from './messages.ts';
+import {
+  type Client,
+  type Protocol,
+  type Router,
+  readHead,
+  SYNC,
+  type Wire,
+} from './protocols/protocol.ts';
+
+/** The arguments of a WebSocket, and what travels on it. */
+export interface Target {
+  readonly protocol: Protocol;
+  readonly url: string;
+  readonly subprotocols: readonly string[];
+}
+
+export interface ConnectionListener {
+  /** Called before the clients are told, so that more can be added. */
+  onOpen(connection: Connection): void;
+  /** The server or the network has ended the connection. */
+  onClose(connection: Connection, closure: Closure): void;
+  renew(client: Client, frame: Frame | undefined): void;
+}
+
+/** A client's part in one connection. */
+interface Seat {
+  /** Whether its provider's socket was open before, on another connection. */
+  readonly isMoved: boolean;
+  readonly isLate: boolean;
+  /** By address, the frames that remove its cursors. */
+  readonly farewells: Map<string, Uint8Array>;
+}
+
+/** One real WebSocket of the leader, and the clients that use it. */
+export class Connection implements Wire {
+  readonly number = ++connectionCount;
+  /** A `retired` connection has been replaced. It still takes the frames that were on their way to it. */
+  state: 'connecting' | 'open' | 'retired' | 'closed' = 'connecting';
+  readonly #protocol: Protocol;
+  readonly #listener: ConnectionListener;
+  readonly #socket: WebSocket;
+  readonly #router: Router;
+  readonly #seats = new Map<Client, Seat>();
+  /** The frames that were written while connecting. */
+  readonly #queue: Frame[] = [];
+  #queuedBytes = 0;
+  #heardAt = 0;
+  #hasSynced = false;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  /** @throws what the WebSocket constructor throws. */
+  constructor({ protocol, url, subprotocols }: Target, listener: ConnectionListener) {
+    this.#protocol = protocol;
+    this.#listener = listener;
+    this.#router = protocol.createRouter(this);
+    const socket = new WebSocket(url, [...subprotocols]);
+    this.#socket = socket;
+    socket.binaryType = 'arraybuffer';
+    let hasError = false;
+    socket.onopen = () => this.#onOpen();
+    socket.onmessage = ({ data }) =>
+      this.#onMessage(typeof data === 'string' ? data : new Uint8Array(data));
+    socket.onerror = () => {
+      hasError = true;
+    };
+    socket.onclose = ({ code, reason, wasClean }) =>
+      this.#fail({ code, reason, wasClean, hasError });
+  }
+
+  /** Does nothing if the client has already been added. */
+  add(client: Client, { isMoved }: { readonly isMoved: boolean }): void {
+    if (this.#seats.has(client)) return;
+    const isLate = this.state === 'open';
+    this.#seats.set(client, { isMoved, isLate, farewells: new Map() });
+    if (isLate) this.#announce(client);
+  }
+
+  /** Does what the server would do when the client's own socket closed. Closes after the last one. */
+  remove(client: Client): void {
+    const seat = this.#seats.get(client);
+    if (!seat) return;
+    this.#seats.delete(client);
+    for (const farewell of seat.farewells.values()) this.write(farewell);
+    this.#router.leave(client);
+    if (this.#seats.size === 0) this.close();
+  }
+
+  fromClient(client: Client, frame: Frame, farewell: Uint8Array | null): void {
+    const seat = this.#seats.get(client);
+    if (!seat) return;
+    const head = readHead(this.#protocol, frame);
+    if (head && head.type === this.#protocol.closeType) seat.farewells.delete(head.address);
+    this.#router.fromClient(client, frame, head);
+    if (head && farewell) seat.farewells.set(head.address, farewell);
+  }
+
+  /** Staying for a moment also keeps the document loaded on the server until the next connection has it. */
+  retire(): void {
+    if (this.state === 'connecting') this.close();
+    if (this.state !== 'open') return;
+    this.state = 'retired';
+    this.#timer = setTimeout(() => this.close(), RETIRED_MS);
+  }
+
+  close(): void {
+    this.state = 'closed';
+    clearTimeout(this.#timer);
+    this.#socket.close();
+  }
+
+  write(frame: Frame): void {
+    const socket = this.#socket;
+    if (this.state === 'closed') return;
+    if (this.#queuedBytes + socket.bufferedAmount > MAX_UNSENT_BYTES) return this.#fail(DROPPED);
+    if (this.state === 'connecting') {
+      this.#queue.push(frame);
+      this.#queuedBytes += frame.length;
+    } else if (socket.readyState === socket.OPEN) socket.send(frame as Uint8Array<ArrayBuffer>);
+  }
+
+  deliver(client: Client, frame: Frame): void {
+    if (this.state === 'open') client.send({ type: 'message', frame });
+  }
+
+  renew(client: Client, frame?: Frame): void {
+    if (this.state === 'open') this.#listener.renew(client, frame);
+  }
+
+  get clients(): Iterable<Client> {
+    return this.#seats.keys();
+  }
+
+  get isSilent(): boolean {
+    return this.state === 'open' && Date.now() - this.#heardAt > SILENT_MS;
+  }
+
+  isLate(client: Client): boolean {
+    return this.#seats.get(client)?.isLate ?? false;
+  }
+
+  /**
+   * A moved socket's URL may have a token that has expired since it opened. The server's code for that would
+   * stop y-websocket permanently, whereas after 1006 it tries its current URL (Y35).
+   */
+  closureFor(client: Client, closure: Closure): Closure {
+    return this.#seats.get(client)?.isMoved && !this.#hasSynced ? DROPPED : closure;
+  }
+
+  #onOpen(): void {
+    this.#listener.onOpen(this);
+    this.state = 'open';
+    this.#heardAt = Date.now();
+    this.#queuedBytes = 0;
+    for (const frame of this.#queue.splice(0)) this.write(frame);
+    for (const client of this.clients) this.#announce(client);
+  }
+
+  #announce(client: Client): void {
+    client.send({ type: 'open', connection: this.number, protocol: this.#socket.protocol });
+  }
+
+  #onMessage(frame: Frame): void {
+    if (this.state !== 'open') return;
+    const head = readHead(this.#protocol, frame);
+    this.#heardAt = Date.now();
+    this.#hasSynced ||= head?.type === SYNC;
+    this.#router.fromServer(frame, head);
+  }
+
+  #fail(closure: Closure): void {
+    const isInUse = this.state === 'connecting' || this.state === 'open';
+    this.close();
+    if (isInUse) this.#listener.onClose(this, closure);
+  }
+}
+
+let connectionCount = 0;
+
+const RETIRED_MS = 1000;
+/** Both providers give up after 30 s by default, and a healthy server echoes a cursor every 15 s. */
+const SILENT_MS = 29_000;
+const MAX_UNSENT_BYTES = 64 * 1024 * 1024;

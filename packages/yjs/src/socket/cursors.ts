@@ -1,0 +1,155 @@
+import * as decoding from 'lib0/decoding';
+import * as encoding from 'lib0/encoding';
+import {
+  AWARENESS,
+  type Head,
+  type Protocol,
+  SYNC,
+  tryToRead,
+  writeFrame,
+} from './protocols/protocol.ts';
+
+/** One client's entry in an awareness update. `state` is JSON, and `null` removes the cursor. */
+type Cursor = { readonly id: number; readonly clock: number; readonly state: string };
+
+/** What a socket remembers of one document. */
+interface Document {
+  /** The provider's own cursor, as it was last sent. */
+  own?: Cursor;
+  /** The clocks of the other cursors. The provider's `Awareness` has an entry for each of these too. */
+  readonly others: Map<number, number>;
+  /** The cursors that the current connection has yet to mention. */
+  doubted: Set<number>;
+  timer?: ReturnType<typeof setTimeout> | undefined;
+}
+
+export interface CursorEnds {
+  toProvider(frame: Uint8Array): void;
+  toServer(frame: Uint8Array): void;
+}
+
+/**
+ * Keeps cursors right when a socket moves to a new connection (Y36). A provider that reconnects drops all
+ * other cursors, and waits up to 15 s for its own to return. A move must do neither.
+ */
+export class Cursors {
+  readonly #protocol: Protocol;
+  readonly #ends: CursorEnds;
+  readonly #documents = new Map<string, Document>();
+
+  constructor(protocol: Protocol, ends: CursorEnds) {
+    this.#protocol = protocol;
+    this.#ends = ends;
+  }
+
+  /** If the frame has the provider's own cursor, returns the frame that removes it. */
+  onSent(head: Head): Uint8Array | null {
+    const { address, type } = head;
+    if (type === this.#protocol.closeType) this.#forget(address);
+    if (type !== AWARENESS) return null;
+    const document = this.#documentAt(address);
+    // A provider announces itself as its socket opens. Later, it may also repeat the cursors of others.
+    const own = readCursors(head).find(({ id, state }) =>
+      document.own ? id === document.own.id : state !== REMOVED && !document.others.has(id),
+    );
+    if (!own) return null;
+    document.own = own;
+    return this.#removalOf(address, [own]);
+  }
+
+  /** Call it once the provider has had the frame. */
+  onDelivered(head: Head): void {
+    const { address, type } = head;
+    if (type === SYNC) this.#expireDoubted(address);
+    if (type !== AWARENESS) return;
+    const document = this.#documentAt(address);
+    for (const { id, clock, state } of readCursors(head)) {
+      const { own } = document;
+      document.doubted.delete(id);
+      if (id === own?.id) {
+        // A server removes the cursors that it first saw on a connection when that closes, even if they have
+        // moved. The provider has now raised its clock, but Hocuspocus 4's does not tell the server.
+        if (state === REMOVED && own.state !== REMOVED && clock >= own.clock)
+          this.#ends.toServer(this.#frameOf(address, [{ ...own, clock: clock + 1 }]));
+      } else if (state === REMOVED) document.others.delete(id);
+      else document.others.set(id, clock);
+    }
+  }
+
+  /** Call it before the provider shakes hands again. */
+  onMoved(): void {
+    for (const [address, document] of this.#documents) {
+      clearTimeout(document.timer);
+      document.timer = undefined;
+      document.doubted = new Set(document.others.keys());
+      // The server may have removed this cursor, and then ignores it until its clock rises. A provider raises
+      // its clock when it hears of its own removal.
+      const { own } = document;
+      if (own && own.state !== REMOVED) this.#ends.toProvider(this.#removalOf(address, [own]));
+    }
+  }
+
+  close(): void {
+    for (const address of this.#documents.keys()) this.#forget(address);
+  }
+
+  /** Nobody hears of a removal between two connections, such as that of the former leader's cursor. */
+  #expireDoubted(address: string): void {
+    const document = this.#documents.get(address);
+    if (!document || document.doubted.size === 0) return;
+    document.timer ??= setTimeout(() => {
+      const gone = [...document.others].filter(([id]) => document.doubted.has(id));
+      for (const [id] of gone) document.others.delete(id);
+      document.doubted.clear();
+      const cursors = gone.map(([id, clock]) => ({ id, clock }));
+      if (gone.length > 0) this.#ends.toProvider(this.#removalOf(address, cursors));
+    }, DOUBT_MS);
+  }
+
+  #documentAt(address: string): Document {
+    const document = this.#documents.get(address) ?? { others: new Map(), doubted: new Set() };
+    this.#documents.set(address, document);
+    return document;
+  }
+
+  #forget(address: string): void {
+    clearTimeout(this.#documents.get(address)?.timer);
+    this.#documents.delete(address);
+  }
+
+  #removalOf(address: string, cursors: readonly Omit<Cursor, 'state'>[]): Uint8Array {
+    return this.#frameOf(
+      address,
+      cursors.map((cursor) => ({ ...cursor, state: REMOVED })),
+    );
+  }
+
+  #frameOf(address: string, cursors: readonly Cursor[]): Uint8Array {
+    const update = encoding.encode((encoder) => {
+      encoding.writeVarUint(encoder, cursors.length);
+      for (const { id, clock, state } of cursors) {
+        encoding.writeVarUint(encoder, id);
+        encoding.writeVarUint(encoder, clock);
+        encoding.writeVarString(encoder, state);
+      }
+    });
+    const body = encoding.encode((encoder) => encoding.writeVarUint8Array(encoder, update));
+    return writeFrame(this.#protocol, { address, type: AWARENESS, body });
+  }
+}
+
+function readCursors({ body }: Head): Cursor[] {
+  const cursors = tryToRead(body, (outer) => {
+    const decoder = decoding.createDecoder(decoding.readVarUint8Array(outer));
+    return Array.from({ length: decoding.readVarUint(decoder) }, () => ({
+      id: decoding.readVarUint(decoder),
+      clock: decoding.readVarUint(decoder),
+      state: decoding.readVarString(decoder),
+    }));
+  });
+  return cursors ?? [];
+}
+
+const REMOVED = 'null';
+/** How long after a connection's first answer the other tabs may take to announce themselves again. */
+const DOUBT_MS = 2000;

@@ -1,0 +1,128 @@
+import type { DoyenNode } from '@doyen/core';
+import { MAX_MESSAGE_BYTES, watchPage } from '@doyen/core/internal';
+import {
+  Attachment,
+  type AttachmentListener,
+  type Postbox,
+  type UnshareReason,
+} from './attachment.ts';
+import type { Target } from './connection.ts';
+import { type Delivery, Host } from './host.ts';
+import {
+  ALL_SOCKETS,
+  CHANNEL,
+  DROPPED,
+  encode,
+  type Message,
+  type Reply,
+  type Request,
+} from './messages.ts';
+
+/** The sockets of one page that share a connection, and that page's part in hosting it. */
+export class Group implements Postbox {
+  /** Aborts once the group has had no socket for a while, or cannot share any longer. */
+  readonly lifetime = new AbortController();
+  leader: string | null = null;
+  readonly #key: string;
+  readonly #target: Target;
+  readonly #host: Host;
+  readonly #attachments = new Set<Attachment>();
+  #node: DoyenNode | undefined;
+  #idleTimer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(key: string, target: Target) {
+    this.#key = key;
+    this.#target = target;
+    this.#host = new Host(target, (member, id, reply) => this.send(member, id, reply));
+  }
+
+  /** Until this is called, the sockets wait as if there were no leader. */
+  start(node: DoyenNode): void {
+    const { signal } = this.lifetime;
+    const host = this.#host;
+    this.#node = node;
+    node.leadership.addEventListener('change', () => this.#onLeaderChange(node), { signal });
+    node.addEventListener('memberleave', ({ member }) => host.drop(member.id), { signal });
+    for (const type of ['memberjoin', 'memberalive'] as const)
+      node.addEventListener(type, ({ member }) => this.#onReturn(member.id), { signal });
+    node.channel(CHANNEL).addEventListener('gap', ({ from }) => this.#onGap(from.id), { signal });
+    // The node has stepped down by then. A page that no longer runs could not close its connection later.
+    const closeConnections = () => host.close(node.id, { type: 'close', ...DROPPED });
+    watchPage({ hide: closeConnections, freeze: closeConnections }, signal);
+    this.#onLeaderChange(node);
+  }
+
+  add(listener: AttachmentListener): Attachment {
+    clearTimeout(this.#idleTimer);
+    const attachment = new Attachment(this.#target.protocol, this, listener);
+    this.#attachments.add(attachment);
+    attachment.attach();
+    return attachment;
+  }
+
+  remove(attachment: Attachment): void {
+    this.#attachments.delete(attachment);
+    if (this.#attachments.size > 0 || this.lifetime.signal.aborted) return;
+    this.#idleTimer = setTimeout(() => this.end('node-ended'), IDLE_MS);
+  }
+
+  /** Makes this page's sockets, and those that it still hosts, use plain WebSockets. */
+  end(reason: UnshareReason, cause?: unknown): void {
+    clearTimeout(this.#idleTimer);
+    // A group with a node of its own leaves here, so that the other tabs' sockets move instead.
+    this.lifetime.abort();
+    this.#host.close(this.#node?.id ?? '', { type: 'unshare', reason: 'unknown-url' });
+    for (const attachment of [...this.#attachments]) attachment.unshare(reason, cause);
+  }
+
+  send(member: string, id: number, content: Request | Reply): Delivery {
+    const node = this.#node as DoyenNode;
+    const message = { ...content, key: this.#key, id };
+    if (member === node.id) {
+      // A page that is unloading has no later task in which to write. Events must not interrupt the provider.
+      if (isRequest(message)) this.receive(member, message);
+      else queueMicrotask(() => this.receive(member, message));
+      return 'sent';
+    }
+    const bytes = encode(message);
+    if (bytes.length > MAX_MESSAGE_BYTES) return 'too-large';
+    return node.channel(CHANNEL).send(member, bytes) === 'dropped' ? 'lost' : 'sent';
+  }
+
+  receive(from: string, message: Message): void {
+    const { id } = message;
+    if (isRequest(message))
+      return this.#host.onRequest(from, id, message, this.leader === this.#node?.id);
+    if (from !== this.leader) return;
+    if (id === ALL_SOCKETS) return this.#dropAttachments();
+    [...this.#attachments].find((attachment) => attachment.id === id)?.onReply(message);
+  }
+
+  #onLeaderChange(node: DoyenNode): void {
+    this.leader = node.leadership.current?.id ?? null;
+    this.#host.retire();
+    for (const attachment of [...this.#attachments]) attachment.attach();
+  }
+
+  /** A member that was evicted, or too far behind to be told, would otherwise keep waiting for frames. */
+  #onReturn(member: string): void {
+    if (this.leader === this.#node?.id && !this.#host.has(member))
+      this.send(member, ALL_SOCKETS, { type: 'close', ...DROPPED });
+  }
+
+  #onGap(member: string): void {
+    this.#host.drop(member);
+    if (member === this.leader) this.#dropAttachments();
+  }
+
+  #dropAttachments(): void {
+    for (const attachment of [...this.#attachments])
+      if (attachment.isAccepted) attachment.fail(DROPPED);
+  }
+}
+
+const isRequest = (message: Message): message is Message & Request =>
+  message.type === 'attach' || message.type === 'write' || message.type === 'detach';
+
+/** Outlasts a remount, and y-websocket's longest wait between two attempts. */
+const IDLE_MS = 3000;

@@ -1,0 +1,95 @@
+// What a page and the leader tell each other about one socket.
+import { isBoolean, isString, messageGuard } from '@doyen/core/internal';
+import * as decoding from 'lib0/decoding';
+import * as encoding from 'lib0/encoding';
+
+/** A WebSocket message. */
+export type Frame = string | Uint8Array;
+
+/** How a socket has closed. */
+export type Closure = {
+  readonly code: number;
+  readonly reason: string;
+  readonly wasClean: boolean;
+  /** Whether an `error` event comes first. */
+  readonly hasError: boolean;
+};
+
+/** What a browser reports when a connection drops. */
+export const DROPPED: Closure = { code: 1006, reason: '', wasClean: false, hasError: false };
+
+/** From a socket to the leader. */
+export type Request =
+  /** Repeated until it is `accepted`. `isMoved`: the socket was open under an earlier leader. */
+  | { readonly type: 'attach'; readonly isMoved: boolean }
+  | {
+      readonly type: 'write';
+      /** From the last `open`. A frame belongs to the connection that its provider has shaken hands on. */
+      readonly connection: number;
+      readonly frame: Frame;
+      /** If the frame has the provider's own cursor, the frame that removes that cursor again. */
+      readonly farewell: Uint8Array | null;
+    }
+  | { readonly type: 'detach' };
+
+/** From the leader to a socket. */
+export type Reply =
+  | { readonly type: 'accepted' }
+  /** Sent again whenever the socket has moved to a new connection. `protocol` is the server's subprotocol. */
+  | { readonly type: 'open'; readonly connection: number; readonly protocol: string }
+  | { readonly type: 'message'; readonly frame: Frame }
+  | ({ readonly type: 'close' } & Closure)
+  /** The socket needs a plain WebSocket. */
+  | { readonly type: 'unshare'; readonly reason: (typeof REFUSALS)[number] };
+
+export type Message = (Request | Reply) & {
+  /** A hash of what the sockets that share a connection have in common. The URL itself never travels. */
+  readonly key: string;
+  /** A page gives a socket a new id for each leader. In a `close`, {@link ALL_SOCKETS} means all that it has. */
+  readonly id: number;
+};
+
+export const ALL_SOCKETS = 0;
+export const CHANNEL = 'doyen.yjs.socket.v1';
+
+export const encode = (message: Message): Uint8Array =>
+  encoding.encode((encoder) => encoding.writeAny(encoder, message));
+
+/** Returns `null` if the bytes are not a valid message. */
+export function decode(bytes: Uint8Array): Message | null {
+  try {
+    const message: unknown = decoding.readAny(decoding.createDecoder(bytes));
+    return isMessage(message) ? message : null;
+  } catch {
+    // Truncated input is ignored like any other invalid message.
+    return null;
+  }
+}
+
+const REFUSALS = ['address-in-use', 'too-large', 'too-many', 'unknown-url'] as const;
+
+const isBytes = (value: unknown) => value instanceof Uint8Array;
+const isFrame = (value: unknown) => isString(value) || isBytes(value);
+const SOCKET = { key: isString, id: Number.isSafeInteger };
+
+const isMessage = messageGuard<Message>({
+  attach: { ...SOCKET, isMoved: isBoolean },
+  write: {
+    ...SOCKET,
+    connection: Number.isSafeInteger,
+    frame: isFrame,
+    farewell: (value) => value === null || isBytes(value),
+  },
+  detach: SOCKET,
+  accepted: SOCKET,
+  open: { ...SOCKET, connection: Number.isSafeInteger, protocol: isString },
+  message: { ...SOCKET, frame: isFrame },
+  close: {
+    ...SOCKET,
+    code: Number.isSafeInteger,
+    reason: isString,
+    wasClean: isBoolean,
+    hasError: isBoolean,
+  },
+  unshare: { ...SOCKET, reason: (value) => REFUSALS.some((each) => each === value) },
+});

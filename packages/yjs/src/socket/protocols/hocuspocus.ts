@@ -1,0 +1,84 @@
+import type { Frame } from '../messages.ts';
+import {
+  AUTH,
+  AWARENESS,
+  type Client,
+  type Head,
+  isCustom,
+  type Protocol,
+  QUERY_AWARENESS,
+  type Router,
+  SYNC,
+  type Wire,
+  writeFrame,
+} from './protocol.ts';
+
+const CLOSE = 7;
+
+/** Many documents per connection. Its server authorizes and answers each address by itself (Y34). */
+export const HOCUSPOCUS: Protocol = {
+  name: 'hocuspocus',
+  isAddressed: true,
+  admitsLatecomers: true,
+  standardTypes: [SYNC, AWARENESS, AUTH, QUERY_AWARENESS, CLOSE],
+  closeType: CLOSE,
+  createRouter: (wire) => new AddressRouter(wire),
+};
+
+/**
+ * Passes each frame of the server to the client that holds its address. It never relays between clients,
+ * because a tab that the server has refused could then edit through another.
+ */
+class AddressRouter implements Router {
+  readonly #wire: Wire;
+  readonly #holders = new Map<string, Client>();
+  /** The server closes an address asynchronously, which would hit its next holder. */
+  readonly #closed = new Set<string>();
+
+  constructor(wire: Wire) {
+    this.#wire = wire;
+  }
+
+  fromClient(client: Client, frame: Frame, head: Head | null): void {
+    const wire = this.#wire;
+    if (!head) return wire.write(frame);
+    const { address, type } = head;
+    // The server also routes `name\0session` to a provider of `name` that has no `sessionAwareness`.
+    const holder = this.#holders.get(address) ?? this.#holders.get(address.split('\0')[0] ?? '');
+    if (holder && holder !== client)
+      return client.evict({ type: 'unshare', reason: 'address-in-use' });
+    if (type === CLOSE) return this.#close(address);
+    if (!holder && (this.#closed.has(address) || this.#closed.size >= MAX_CLOSED_ADDRESSES))
+      return wire.renew(client, isCustom(HOCUSPOCUS, head) ? frame : undefined);
+    this.#holders.set(address, client);
+    wire.write(frame);
+  }
+
+  fromServer(frame: Frame, head: Head | null): void {
+    const wire = this.#wire;
+    // Version 4's ping has no address.
+    if (!head) {
+      for (const client of wire.clients) wire.deliver(client, frame);
+      return;
+    }
+    const holder = this.#holders.get(head.address);
+    if (!holder) return;
+    const isRefusal = head.type === AUTH && head.body[0] === PERMISSION_DENIED;
+    // The connection may be older than the user's cookie, so only a new one can refuse a latecomer.
+    if (isRefusal && wire.isLate(holder)) wire.renew(holder);
+    else wire.deliver(holder, frame);
+  }
+
+  leave(client: Client): void {
+    for (const [address, holder] of this.#holders) if (holder === client) this.#close(address);
+  }
+
+  #close(address: string): void {
+    if (!this.#holders.delete(address)) return;
+    this.#closed.add(address);
+    this.#wire.write(writeFrame(HOCUSPOCUS, { address, type: CLOSE, body: new Uint8Array() }));
+  }
+}
+
+const PERMISSION_DENIED = 1;
+const MAX_CLOSED_ADDRESSES = 1024;

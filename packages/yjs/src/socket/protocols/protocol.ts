@@ -1,0 +1,91 @@
+// Both protocols wrap the messages of y-protocols. Hocuspocus puts a document's address in front.
+import * as decoding from 'lib0/decoding';
+import * as encoding from 'lib0/encoding';
+import type { Frame, Reply } from '../messages.ts';
+
+/** Everything that differs between y-websocket and Hocuspocus. */
+export interface Protocol {
+  readonly name: string;
+  readonly isAddressed: boolean;
+  /** Whether a socket can join a connection that is already open. If not, a newcomer gets a new one. */
+  readonly admitsLatecomers: boolean;
+  /** The types that a handshake repeats or makes obsolete. Any other frame is the application's own. */
+  readonly standardTypes: readonly number[];
+  /** The type with which a provider closes its document, but not the socket. */
+  readonly closeType?: number;
+  createRouter(wire: Wire): Router;
+}
+
+/** Decides where the frames of one connection go. `head` is `null` for text, and for a malformed frame. */
+export interface Router {
+  fromClient(client: Client, frame: Frame, head: Head | null): void;
+  fromServer(frame: Frame, head: Head | null): void;
+  /** The client is no longer among the wire's. */
+  leave(client: Client): void;
+}
+
+/** One page's socket, as the leader sees it. */
+export interface Client {
+  readonly member: string;
+  readonly id: number;
+  send(reply: Reply): void;
+  /** Sends a last reply, and forgets the client. */
+  evict(reply: Reply): void;
+}
+
+/** What a router can do with its connection. */
+export interface Wire {
+  readonly clients: Iterable<Client>;
+  /** Whether the server has sent nothing for so long that a provider is about to give up. */
+  readonly isSilent: boolean;
+  /** Whether the connection was already open when the client joined it. */
+  isLate(client: Client): boolean;
+  write(frame: Frame): void;
+  deliver(client: Client, frame: Frame): void;
+  /** Moves all clients to a new connection. If that fails, only this one is closed. Its `frame` goes there too. */
+  renew(client: Client, frame?: Frame): void;
+}
+
+/** The start of a binary frame. */
+export interface Head {
+  /** Empty in y-websocket, where a connection has one document. */
+  readonly address: string;
+  readonly type: number;
+  /** What follows the type. */
+  readonly body: Uint8Array;
+}
+
+export const SYNC = 0;
+export const AWARENESS = 1;
+export const AUTH = 2;
+export const QUERY_AWARENESS = 3;
+
+export function readHead({ isAddressed }: Protocol, frame: Frame): Head | null {
+  if (typeof frame === 'string') return null;
+  return tryToRead(frame, (decoder) => ({
+    address: isAddressed ? decoding.readVarString(decoder) : '',
+    type: decoding.readVarUint(decoder),
+    body: frame.subarray(decoder.pos),
+  }));
+}
+
+export function writeFrame({ isAddressed }: Protocol, { address, type, body }: Head): Uint8Array {
+  return encoding.encode((encoder) => {
+    if (isAddressed) encoding.writeVarString(encoder, address);
+    encoding.writeVarUint(encoder, type);
+    encoding.writeUint8Array(encoder, body);
+  });
+}
+
+export const isCustom = ({ standardTypes }: Protocol, head: Head | null): boolean =>
+  !head || !standardTypes.includes(head.type);
+
+/** Returns `null` if the bytes are malformed. */
+export function tryToRead<T>(bytes: Uint8Array, read: (decoder: decoding.Decoder) => T): T | null {
+  try {
+    return read(decoding.createDecoder(bytes));
+  } catch {
+    // The frame is passed on as it is, so its recipient reacts as it would on a plain socket.
+    return null;
+  }
+}

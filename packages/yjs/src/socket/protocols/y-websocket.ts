@@ -1,0 +1,132 @@
+import { Alarm } from '@doyen/core/internal';
+import * as decoding from 'lib0/decoding';
+import * as encoding from 'lib0/encoding';
+import { DROPPED, type Frame } from '../messages.ts';
+import {
+  AWARENESS,
+  type Client,
+  type Head,
+  type Protocol,
+  QUERY_AWARENESS,
+  type Router,
+  SYNC,
+  tryToRead,
+  type Wire,
+} from './protocol.ts';
+
+/** One document per connection. Its server checks the login and greets only once, when that opens (Y32). */
+export const Y_WEBSOCKET: Protocol = {
+  name: 'y-websocket',
+  isAddressed: false,
+  admitsLatecomers: false,
+  standardTypes: [SYNC, AWARENESS, QUERY_AWARENESS],
+  createRouter: (wire) => new DocumentRouter(wire),
+};
+
+/** For each author, how many of their changes a document has. */
+type StateVector = ReadonlyMap<number, number>;
+
+/**
+ * Passes every frame of the server to every client. An answer to a sync request names no request, and makes any
+ * provider `synced`, so each request asks for all that any waiting client lacks (Y33).
+ */
+class DocumentRouter implements Router {
+  readonly #wire: Wire;
+  /** The clients whose requests have not been answered. */
+  readonly #waiting = new Map<Client, StateVector>();
+  /** Runs while the first request waits for those of the other clients. */
+  #deadline: Alarm | undefined;
+  #hasRequested = false;
+
+  constructor(wire: Wire) {
+    this.#wire = wire;
+  }
+
+  fromClient(client: Client, frame: Frame, head: Head | null): void {
+    const step = head?.type === SYNC ? head.body[0] : undefined;
+    const vector = head && step === STEP_1 && readRequest(head.body);
+    if (vector) return this.#onRequest(client, vector);
+    this.#wire.write(frame);
+    if (step === STEP_2 || step === UPDATE) this.#relay(client, frame as Uint8Array);
+  }
+
+  fromServer(frame: Frame, head: Head | null): void {
+    const isAnswer = head?.type === SYNC && head.body[0] === STEP_2;
+    if (isAnswer && this.#hasRequested) this.#waiting.clear();
+    for (const client of this.#wire.clients) {
+      if (isAnswer) synced.add(client);
+      this.#wire.deliver(client, frame);
+    }
+  }
+
+  leave(client: Client): void {
+    this.#waiting.delete(client);
+  }
+
+  #onRequest(client: Client, vector: StateVector): void {
+    this.#waiting.set(client, vector);
+    const isComplete = [...this.#wire.clients].every((each) => this.#waiting.has(each));
+    if (this.#hasRequested || isComplete) this.#request();
+    else this.#deadline ??= new Alarm(() => this.#request(), GATHER_MS);
+  }
+
+  #request(): void {
+    this.#deadline?.cancel();
+    this.#hasRequested = true;
+    // A busy tab that has yet to ask would take a partial answer for the whole document. One that has
+    // been synced before gets what it lacks when it does ask.
+    const vectors = [...this.#wire.clients].flatMap(
+      (client) => this.#waiting.get(client) ?? (synced.has(client) ? [] : EMPTY),
+    );
+    if (vectors.length > 0) this.#wire.write(writeRequest(vectors.reduce(intersect)));
+  }
+
+  /** Not every server echoes an edit to the connection that it came from (Y33). */
+  #relay(author: Client, frame: Uint8Array): void {
+    const update = frame.slice().fill(UPDATE, 1, 2);
+    for (const client of this.#wire.clients) {
+      if (client === author) continue;
+      // A provider notices a dead connection only by its silence, which relayed edits would break.
+      if (this.#wire.isSilent) client.evict({ type: 'close', ...DROPPED });
+      else this.#wire.deliver(client, update);
+    }
+  }
+}
+
+function readRequest(body: Uint8Array): StateVector | null {
+  return tryToRead(body.subarray(1), (outer) => {
+    const decoder = decoding.createDecoder(decoding.readVarUint8Array(outer));
+    const vector = new Map<number, number>();
+    for (let count = decoding.readVarUint(decoder); count > 0; count--)
+      vector.set(decoding.readVarUint(decoder), decoding.readVarUint(decoder));
+    return vector;
+  });
+}
+
+function writeRequest(vector: StateVector): Uint8Array {
+  const bytes = encoding.encode((encoder) => {
+    for (const number of [vector.size, ...[...vector].flat()])
+      encoding.writeVarUint(encoder, number);
+  });
+  return encoding.encode((encoder) => {
+    encoding.writeVarUint(encoder, SYNC);
+    encoding.writeVarUint(encoder, STEP_1);
+    encoding.writeVarUint8Array(encoder, bytes);
+  });
+}
+
+/** The changes that both documents have. */
+function intersect(a: StateVector, b: StateVector): StateVector {
+  return new Map([...a].map(([author, count]) => [author, Math.min(count, b.get(author) ?? 0)]));
+}
+
+/** The clients that have had an answer, on any of this leader's connections. */
+const synced = new WeakSet<Client>();
+const EMPTY: StateVector = new Map();
+
+/** The sync protocol's request, answer and edit. */
+const STEP_1 = 0;
+const STEP_2 = 1;
+const UPDATE = 2;
+/** A frozen tab never asks, and delays the others by this much. */
+const GATHER_MS = 200;
