@@ -1,0 +1,173 @@
+// The real servers behind one interface, each with the same rules for logins.
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, type RequestListener } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { Hocuspocus } from '@hocuspocus/server';
+import { docs, getYDoc, setupWSConnection } from '@y/websocket-server/utils';
+import { type WebSocket, WebSocketServer } from 'ws';
+import type * as Y from 'yjs';
+
+export type ServerKind = 'y-websocket' | 'hocuspocus-3' | 'hocuspocus-4';
+export interface Login {
+  readonly cookie: string;
+  readonly token: string;
+}
+
+/** A sync server on a free port, which also serves the test's pages. */
+export class SyncServer {
+  judge: (login: Login) => 'write' | 'read' | 'deny' = () => 'write';
+  /** Runs first for each connection. If it returns `false`, the real server does not get the socket. */
+  intercept: (socket: WebSocket, serve: () => void) => boolean = () => true;
+  isDown = false;
+  /** Bytes of WebSocket frames, in both directions. */
+  bytes = 0;
+  connectionCount = 0;
+  readonly kind: ServerKind;
+  readonly #http = createServer();
+  readonly #sockets = new WebSocketServer({ noServer: true });
+  readonly #outsiders = new WeakSet<WebSocket>();
+  readonly #backend: Backend;
+
+  private constructor(kind: ServerKind, create: (server: SyncServer) => Backend) {
+    this.kind = kind;
+    this.#backend = create(this);
+  }
+
+  static async start(kind: ServerKind, pages?: RequestListener): Promise<SyncServer> {
+    // Version 4 needs Node 22, so it is loaded only when a test asks for it.
+    const Version4 = kind === 'hocuspocus-4' && (await import('hocuspocus-server-4')).Hocuspocus;
+    const server = new SyncServer(kind, (self) =>
+      kind === 'y-websocket' ? yWebsocket(self) : hocuspocus(self, Version4),
+    );
+    if (pages) server.#http.on('request', pages);
+    server.#http.on('upgrade', (request, stream, head) => {
+      if (server.isDown) return void stream.destroy();
+      server.#sockets.handleUpgrade(request, stream, head, (socket) =>
+        server.#onConnection(socket, request),
+      );
+    });
+    await once(server.#http.listen(0, '127.0.0.1'), 'listening');
+    return server;
+  }
+
+  get origin(): string {
+    return `http://127.0.0.1:${(this.#http.address() as AddressInfo).port}`;
+  }
+
+  get url(): string {
+    return this.origin.replace('http', 'ws');
+  }
+
+  /** The open sockets, except those whose URL marks them as an outsider's. */
+  get sockets(): WebSocket[] {
+    return [...this.#sockets.clients].filter((socket) => !this.#outsiders.has(socket));
+  }
+
+  document(room: string): Promise<Y.Doc> {
+    return this.#backend.document(room);
+  }
+
+  /** Drops every connection, and refuses new ones until `isDown` is cleared. */
+  goDown(): void {
+    this.isDown = true;
+    for (const socket of this.#sockets.clients) socket.terminate();
+  }
+
+  async close(): Promise<void> {
+    this.goDown();
+    this.#http.closeAllConnections();
+    await new Promise((resolve) => this.#http.close(resolve));
+    this.#backend.close();
+  }
+
+  #onConnection(socket: WebSocket, request: IncomingMessage): void {
+    const serve = () => this.#backend.serve(socket, request);
+    if (request.url?.includes('outsider')) {
+      this.#outsiders.add(socket);
+      return serve();
+    }
+    this.connectionCount += 1;
+    const send = socket.send.bind(socket) as (...args: unknown[]) => void;
+    socket.send = (data: Uint8Array, ...rest: unknown[]) => {
+      this.bytes += data.length;
+      send(data, ...rest);
+    };
+    socket.on('message', (data: Uint8Array) => {
+      this.bytes += data.byteLength;
+    });
+    if (this.intercept(socket, serve)) serve();
+  }
+}
+
+interface Backend {
+  serve(socket: WebSocket, request: IncomingMessage): void;
+  document(room: string): Promise<Y.Doc>;
+  close(): void;
+}
+
+function yWebsocket(server: SyncServer): Backend {
+  return {
+    serve(socket, request) {
+      const url = new URL(request.url ?? '', 'ws://host');
+      const token = url.searchParams.get('token') ?? '';
+      const verdict = server.judge({ cookie: request.headers.cookie ?? '', token });
+      if (verdict === 'deny') return socket.close(4401);
+      const emit = socket.emit.bind(socket);
+      // Sends text and unknown types back, and drops a viewer's edits.
+      socket.emit = (type: string, ...args: unknown[]) => {
+        if (type !== 'message') return emit(type, ...args);
+        const [data, isBinary] = args as [ArrayBuffer, boolean];
+        const [kind = 0, step = 0] = new Uint8Array(data);
+        if (!isBinary || kind > 3) socket.send(data, { binary: isBinary });
+        else if (verdict === 'write' || kind !== 0 || step === 0) emit(type, ...args);
+        return true;
+      };
+      setupWSConnection(socket as never, request as never);
+    },
+    document: async (room) => getYDoc(room) as unknown as Y.Doc,
+    close() {
+      for (const doc of docs.values()) doc.destroy();
+      docs.clear();
+    },
+  };
+}
+
+type Hocuspocus4 = typeof import('hocuspocus-server-4').Hocuspocus;
+
+function hocuspocus(server: SyncServer, Version4: Hocuspocus4 | false): Backend {
+  const instance = new (Version4 ? (Version4 as unknown as typeof Hocuspocus) : Hocuspocus)({
+    quiet: true,
+    async onAuthenticate({ token, requestHeaders, connectionConfig }) {
+      const { cookie = '' } = Version4
+        ? Object.fromEntries(requestHeaders as never)
+        : requestHeaders;
+      const verdict = server.judge({ cookie, token });
+      // Without a message, Hocuspocus logs nothing.
+      if (verdict === 'deny') return Promise.reject({ reason: 'denied' });
+      connectionConfig.readOnly = verdict === 'read';
+    },
+    onStateless: async ({ connection, payload }) => connection.sendStateless(payload),
+  });
+  const kept = new Map<string, ReturnType<Hocuspocus['openDirectConnection']>>();
+  return {
+    serve(socket, request) {
+      if (!Version4) return instance.handleConnection(socket, request);
+      const headers = { cookie: request.headers.cookie ?? '' };
+      const client = (instance as unknown as InstanceType<Hocuspocus4>).handleConnection(
+        socket,
+        new Request(`http://host${request.url}`, { headers }),
+      );
+      socket.on('message', (data: Buffer) => client.handleMessage(new Uint8Array(data)));
+      socket.on('close', (code) => client.handleClose({ code, reason: '' }));
+    },
+    /** This also keeps the document in memory, in place of a database. */
+    async document(room) {
+      const connection = kept.get(room) ?? instance.openDirectConnection(room);
+      kept.set(room, connection);
+      return (await connection).document as Y.Doc;
+    },
+    close() {
+      for (const document of instance.documents.values()) document.destroy();
+    },
+  };
+}
