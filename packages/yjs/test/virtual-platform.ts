@@ -105,3 +105,6 @@ function clear(timer: Timer | undefined): void {
 }
 
 const EPOCH = Date.UTC(2026, 0, 1);
+
+/** The tab whose code is running, or an empty ID. */
+export const currentTab = (): string => tab.getStore() ?? '';

@@ -1,0 +1,214 @@
+// `{ node }`, bounds and invalid input.
+import { join, memory } from '@doyen/core';
+import fc from 'fast-check';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { sharedSocket } from '../../src/index.ts';
+import { CHANNEL, decode, encode, type Message } from '../../src/socket/messages.ts';
+import { runAs } from '../virtual-platform.ts';
+import { SimulatedOffice, textOf } from './simulated-office.ts';
+
+const warn = vi.spyOn(console, 'warn');
+beforeEach(() => void warn.mockReset().mockImplementation(() => undefined));
+
+/** Opens a bare socket in a tab, and records its events. */
+function connect(office: SimulatedOffice, tab: string, url: string, subprotocols: string[] = []) {
+  const { sim } = office;
+  const node = sim.running.includes(tab) ? sim.node(tab) : sim.add(tab);
+  return runAs(tab, () => {
+    const socket = new (sharedSocket('y-websocket', { node }))(url, subprotocols);
+    const events: unknown[] = [];
+    socket.binaryType = 'arraybuffer';
+    socket.onopen = () => events.push('open');
+    socket.onclose = ({ code }) => events.push(code);
+    return Object.assign(socket, { events });
+  });
+}
+
+/** Records what a member is sent. */
+function overhear(office: SimulatedOffice, tab: string): Message[] {
+  const messages: Message[] = [];
+  const channel = office.sim.node(tab).channel(CHANNEL);
+  channel.addEventListener('message', ({ data }) => messages.push(decode(data) as Message));
+  return messages;
+}
+
+const tabsOf = ({ network }: SimulatedOffice) => network.open.map(({ tab }) => tab).sort();
+
+describe('with a node', () => {
+  it('Y39: the leader connects only to its own URLs, and never learns the others', async () => {
+    const office = new SimulatedOffice({ engine: 'mesh' });
+    connect(office, 'ann', 'ws://server/doc?token=secret');
+    await office.sim.run(4000);
+    const heard = overhear(office, 'ann');
+    const sockets = [
+      connect(office, 'bob', 'ws://server/doc?token=secret'),
+      connect(office, 'cat', 'ws://server/doc?token=other'),
+      connect(office, 'dan', 'ws://server/doc?token=secret', ['v2']),
+    ];
+    await office.sim.run(4000);
+    expect(tabsOf(office)).toEqual(['ann', 'cat', 'dan']);
+    expect(sockets.map(({ events }) => events)).toEqual([['open'], ['open'], ['open']]);
+    expect(heard.length).toBeGreaterThan(2);
+    expect(JSON.stringify(heard)).not.toMatch(/server|secret|other|v2/);
+    expect(warn.mock.calls).toEqual([['%s', expect.stringContaining('the leader has not opened')]]);
+  });
+
+  it('Y39: members reconnect by themselves once the leader has closed its document', async () => {
+    const office = new SimulatedOffice({ engine: 'mesh' });
+    const [ann, bob] = await office.openAll('ann', 'bob');
+    ann.destroy();
+    await office.sim.run(5000);
+    bob.write('b');
+    await office.sim.run(100);
+    expect([tabsOf(office), bob.closeCodes]).toEqual([['bob'], [1006]]);
+    expect(textOf({ doc: await office.document() })).toBe('b');
+  });
+
+  it('Y38: a member whose leader never answers uses a plain socket after 10 s', async () => {
+    const office = new SimulatedOffice({ engine: 'mesh' });
+    office.sim.add('ann');
+    await office.sim.run(4000);
+    const { events } = connect(office, 'bob', 'ws://server/doc');
+    await office.sim.run(12_000);
+    expect([tabsOf(office), events]).toEqual([['bob'], ['open']]);
+    expect(warn.mock.calls).toEqual([['%s', expect.stringContaining('no leader has answered')]]);
+  });
+
+  it('Y40: a member that has missed frames closes with 1006, and syncs again', async () => {
+    const office = new SimulatedOffice({ engine: 'mesh' });
+    const { sim } = office;
+    const [ann, bob] = await office.openAll('ann', 'bob');
+    for (const [from, to] of [
+      [ann, bob],
+      [bob, ann],
+    ] as const) {
+      sim.net.cut(from.tab, to.tab, { oneWay: true });
+      from.write('lost ');
+      await sim.run(200);
+      sim.net.heal();
+      from.write('next ');
+      await sim.run(3000);
+    }
+    expect([ann.closeCodes, bob.closeCodes]).toEqual([[], [1006, 1006]]);
+    expect([textOf(ann), textOf(bob)]).toEqual(['lost next lost next ', 'lost next lost next ']);
+  });
+
+  it('Y38: a socket becomes a plain one when its node leaves', async () => {
+    vi.stubGlobal('WebSocket', class extends EventTarget {});
+    const node = await join({ cluster: 'left', transport: memory() });
+    const Shared = sharedSocket('y-websocket', { node });
+    const plain = vi.spyOn(globalThis, 'WebSocket');
+    new Shared('ws://server/doc');
+    await node.leave();
+    await vi.waitFor(() => expect(plain).toHaveBeenCalledOnce());
+    new Shared('ws://server/doc');
+    expect(plain).toHaveBeenCalledTimes(2);
+    expect(warn.mock.calls).toEqual([['%s', expect.stringContaining('its node has left')]]);
+  });
+});
+
+describe('bounds', () => {
+  it('Y40: a socket that has to hold more than 16 MiB during a failover closes with 1006', async () => {
+    const office = new SimulatedOffice();
+    const { sim } = office;
+    await office.openAll('ann');
+    const socket = connect(office, 'bob', 'ws://server/doc');
+    await sim.run(1000);
+    office.network.state = 'silent';
+    office.crash('ann');
+    await sim.run(1000);
+    for (let count = 0; count < 17; count++) socket.send('x'.repeat(1024 * 1024));
+    await sim.run(1);
+    expect(socket.events).toEqual(['open', 1006]);
+  });
+
+  it('Y38: an edit above 16 MiB closes the socket, and arrives over a plain one', async () => {
+    const office = new SimulatedOffice();
+    const [, bob] = await office.openAll('ann', 'bob');
+    bob.write('x'.repeat(17e6));
+    await office.sim.run(3000);
+    expect([bob.closeCodes, tabsOf(office)]).toEqual([[1006], ['ann', 'bob']]);
+    expect((await office.document()).getText('text').length).toBe(17e6);
+  });
+
+  it('Y40: a member gets at most 64 sockets', async () => {
+    const office = new SimulatedOffice();
+    await office.openAll('ann');
+    for (let count = 0; count < 65; count++) connect(office, 'bob', 'ws://server/doc');
+    await office.sim.run(5000);
+    expect(tabsOf(office)).toEqual(['ann', 'bob']);
+  });
+});
+
+describe('invalid input', () => {
+  const bytes = fc.oneof(
+    fc.uint8Array({ maxLength: 12 }),
+    fc.uint8Array({ max: 3, maxLength: 12 }),
+    fc.constant(Uint8Array.of(1, 6, 255, 255, 255, 255, 15, 0)),
+    fc.constant(Uint8Array.of(0, 0, 6, 255, 255, 255, 255, 15, 0)),
+  );
+  const samples = fc.sample(bytes, { seed: 1, numRuns: 500 });
+
+  it('Y40: malformed frames pass between a server and a socket unchanged', async () => {
+    const office = new SimulatedOffice();
+    const echoed: Uint8Array[] = [];
+    office.serve = (end) => end.on('message', (frame) => end.send(frame));
+    connect(office, 'ann', 'ws://server/doc');
+    const socket = connect(office, 'bob', 'ws://server/doc');
+    await office.sim.run(3000);
+    socket.onmessage = ({ data }) => echoed.push(new Uint8Array(data));
+    for (const frame of samples) socket.send(frame);
+    await office.sim.run(1000);
+    // Requests are merged, and a removal of the socket's own cursor is answered.
+    const isCustom = (frame: Uint8Array) => frame[0] !== 0 && frame[0] !== 1;
+    expect(echoed.filter(isCustom)).toEqual(samples.filter(isCustom));
+    expect(socket.readyState).toBe(socket.OPEN);
+  });
+
+  it("Y40: a member's malformed or forged messages disturb nobody else", async () => {
+    const office = new SimulatedOffice({ engine: 'mesh' });
+    const { sim } = office;
+    office.open('ann');
+    await sim.run(4000);
+    const heard = overhear(office, 'ann');
+    const [bob] = await office.openAll('bob', 'eve');
+    const { key, id } = heard[0] as Message;
+    const channel = sim.node('eve').channel(CHANNEL);
+    for (const data of samples) channel.broadcast(data);
+    for (const type of ['detach', 'close', 'unshare', 'write', 'open', 'constructor'])
+      for (const target of [id, 0, null]) {
+        const closure = { code: 4401, reason: 'too-large', wasClean: true, hasError: false };
+        channel.broadcast(encode({ type, key, id: target, ...closure } as Message));
+      }
+    bob.write('b');
+    await sim.run(1000);
+    expect([bob.statuses, textOf({ doc: await office.document() })]).toEqual([['connected'], 'b']);
+  });
+
+  it('Y41: a wrong call is a TypeError that shows the right one', async () => {
+    const node = await join({ cluster: 'options', transport: memory() });
+    onTestFinished(() => node.leave());
+    const call = sharedSocket as (...args: unknown[]) => unknown;
+    for (const [args, problem] of [
+      [['y-webrtc', { user: null }], "must be 'y-websocket' or 'hocuspocus'"],
+      [['y-websocket'], 'user is required'],
+      [['hocuspocus', { user: undefined }], 'user is required'],
+      [['y-websocket', { user: null, node }], 'not both'],
+      [['hocuspocus', { node }], "works only with 'y-websocket'"],
+    ] as const) {
+      expect(() => call(...args)).toThrow(TypeError);
+      expect(() => call(...args)).toThrow(new RegExp(`${problem}.*\\{ user: userId \\}\\)`));
+    }
+    expect(() => call('y-websocket', { user: 7 })).toThrow(TypeError);
+    expect(() => call('y-websocket', { user: null, room: 'a' })).toThrow(TypeError);
+  });
+});
+
+it('Y38: without tabs, it is a plain WebSocket, and says nothing', async () => {
+  const office = new SimulatedOffice();
+  const Shared = sharedSocket('hocuspocus', { user: null });
+  const sockets = [new Shared('ws://server/doc'), new Shared('http://server/doc')];
+  await office.sim.run(100);
+  expect(office.network.ends.map(({ url }) => url)).toEqual(['ws://server/doc', 'ws://server/doc']);
+  expect([sockets.map(({ readyState }) => readyState), warn.mock.calls]).toEqual([[1, 1], []]);
+});

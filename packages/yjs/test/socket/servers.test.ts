@@ -1,0 +1,208 @@
+// Servers that differ from the reference one, and networks that fail without a sign.
+import * as decoding from 'lib0/decoding';
+import * as encoding from 'lib0/encoding';
+import { describe, expect, it } from 'vitest';
+import * as sync from 'y-protocols/sync';
+import type { WebsocketProvider } from 'y-websocket';
+import * as Y from 'yjs';
+import type { ServerEnd } from './network.ts';
+import { type Editor, SimulatedOffice, textOf } from './simulated-office.ts';
+
+function documentWith(text: string): Y.Doc {
+  const doc = new Y.Doc();
+  doc.getText('text').insert(0, text);
+  return doc;
+}
+
+function copyOf(original: Y.Doc): Y.Doc {
+  const doc = new Y.Doc();
+  Y.applyUpdate(doc, Y.encodeStateAsUpdate(original));
+  return doc;
+}
+
+const isRequest = (frame: Uint8Array) => frame[0] === 0 && frame[1] === 0;
+
+/** Applies a sync message, and returns the answer if it has one. */
+function answer(doc: Y.Doc, frame: Uint8Array): Uint8Array | undefined {
+  if (frame[0] !== 0) return undefined;
+  const reply = encoding.encode((encoder) => {
+    encoding.writeVarUint(encoder, 0);
+    sync.readSyncMessage(decoding.createDecoder(frame.subarray(1)), encoder, doc, null);
+  });
+  return reply.length > 1 ? reply : undefined;
+}
+
+/** Records the text that an editor has when it first reports `synced`. */
+function watchSynced(editor: Editor): string[] {
+  const texts: string[] = [];
+  (editor.provider as WebsocketProvider).once('sync', () => texts.push(textOf(editor)));
+  return texts;
+}
+
+it('Y33: edits reach the other tabs on a server that does not echo', async () => {
+  const office = new SimulatedOffice();
+  const doc = new Y.Doc();
+  office.serve = (end) =>
+    end.on('message', (frame) => {
+      const reply = answer(doc, frame);
+      if (reply) end.send(reply);
+    });
+  const [ann, bob] = await office.openAll('ann', 'bob');
+  ann.write('a');
+  await office.sim.run(100);
+  bob.write('b');
+  await office.sim.run(100);
+  expect([textOf(ann), textOf(bob), textOf({ doc })]).toEqual(['ab', 'ab', 'ab']);
+});
+
+it('Y32: a second tab syncs with a server that sends its state once, unasked', async () => {
+  const office = new SimulatedOffice();
+  office.serve = (end) =>
+    end.send(
+      encoding.encode((encoder) => {
+        encoding.writeVarUint(encoder, 0);
+        sync.writeSyncStep2(encoder, doc);
+      }),
+    );
+  const doc = documentWith('saved');
+  expect((await office.openAll('ann', 'bob')).map(textOf)).toEqual(['saved', 'saved']);
+});
+
+describe('a server that answers late', () => {
+  async function start() {
+    const office = new SimulatedOffice();
+    const doc = documentWith('saved');
+    const requests = new Map<ServerEnd, Uint8Array[]>();
+    office.serve = (end) => {
+      requests.set(end, []);
+      end.on('message', (frame) => {
+        if (!isRequest(frame)) return;
+        // Each answer takes longer than the one after it.
+        const delayMs = 3000 / (requests.get(end)?.push(frame) ?? 1);
+        setTimeout(() => end.send(answer(doc, frame) as Uint8Array), delayMs);
+      });
+    };
+    const ann = office.open('ann', { doc: copyOf(doc) });
+    await office.sim.runUntil(() => ann.provider.synced);
+    return { office, doc, requests };
+  }
+
+  it('Y33: gets one request for all tabs, and an empty tab is synced only with the text', async () => {
+    const { office, requests } = await start();
+    const texts = watchSynced(office.open('bob'));
+    await office.sim.run(5000);
+    expect([texts, [...requests.values()].map(({ length }) => length)]).toEqual([
+      ['saved'],
+      [1, 1],
+    ]);
+  });
+
+  it('Y33: does not make a tab synced that was too busy to ask', async () => {
+    const { office } = await start();
+    const { sim, network } = office;
+    const texts = watchSynced(office.open('bob'));
+    await sim.runUntil(() => network.ends.length === 2);
+    sim.pause('bob');
+    await sim.run(4000);
+    sim.resume('bob');
+    await sim.run(5000);
+    expect(texts).toEqual(['saved']);
+  });
+});
+
+it('Y33: resyncInterval recovers from a server that drops the first request', async () => {
+  const office = new SimulatedOffice();
+  const doc = documentWith('saved');
+  office.serve = (end) =>
+    setTimeout(
+      () => end.on('message', (frame) => isRequest(frame) && end.send(answer(doc, frame) ?? '')),
+      500,
+    );
+  office.open('ann', { doc: copyOf(doc), resyncInterval: 2000 });
+  await office.sim.run(300);
+  // Only the tab that lacks nothing asks again.
+  const bob = office.open('bob');
+  const texts = watchSynced(bob);
+  await office.sim.run(1000);
+  expect(bob.provider.synced).toBe(false);
+  await office.sim.run(3000);
+  expect(texts).toEqual(['saved']);
+});
+
+it('Y35: a refused failover is a dropped connection, and only the next attempt gets the code', async () => {
+  const office = new SimulatedOffice();
+  const [, bob] = await office.openAll('ann', 'bob');
+  office.serve = (end) => end.close(4401);
+  office.crash('ann');
+  await office.sim.run(5000);
+  expect(bob.closeCodes).toEqual([1006, 4401]);
+});
+
+it('Y32: open tabs keep their connection if a newcomer cannot get one', async () => {
+  const office = new SimulatedOffice();
+  const [ann] = await office.openAll('ann');
+  office.network.state = 'down';
+  const bob = office.open('bob');
+  await office.sim.run(3000);
+  ann.write('a');
+  await office.sim.run(100);
+  expect([ann.statuses, bob.statuses, new Set(bob.closeCodes)]).toEqual([
+    ['connected'],
+    [],
+    new Set([1006]),
+  ]);
+  expect(textOf({ doc: await office.document() })).toBe('a');
+});
+
+it.each(['y-websocket', 'hocuspocus'] as const)(
+  'Y35: %s providers notice a silent connection although they keep typing, and get a new one',
+  async (protocol) => {
+    const office = new SimulatedOffice({ protocol });
+    const { sim, network } = office;
+    const rooms = protocol === 'hocuspocus' ? ['ann', 'bob'] : ['doc', 'doc'];
+    const editors = ['ann', 'bob'].map((tab, at) =>
+      office.open(tab, { room: rooms[at] as string }),
+    );
+    await sim.run(3000);
+    for (const end of network.ends) {
+      end.removeAllListeners('message');
+      end.send = () => undefined;
+    }
+    for (let second = 0; second < 45; second++) {
+      for (const editor of editors) editor.write('x');
+      await sim.run(1000);
+    }
+    // The first provider to give up moves the others along.
+    expect(editors.flatMap(({ statuses }) => statuses)).toContain('disconnected');
+    for (const editor of editors)
+      expect(textOf({ doc: await office.document(editor.room) })).toBe(textOf(editor));
+  },
+);
+
+it('Y31: text and custom frames are passed on, and wait for a failover', async () => {
+  const office = new SimulatedOffice();
+  const { sim, network } = office;
+  const received: unknown[] = [];
+  const { serve } = office;
+  office.serve = (end) => {
+    serve(end);
+    const [handle] = end.listeners('message');
+    end.removeAllListeners('message').on('message', (frame) => {
+      if (typeof frame === 'string') end.send(`re: ${frame}`);
+      else if (frame[0] === 100) received.push(frame[1]);
+      else handle?.(frame);
+    });
+  };
+  const [, bob] = await office.openAll('ann', 'bob');
+  const socket = (bob.provider as WebsocketProvider).ws as WebSocket;
+  const { onmessage } = socket;
+  socket.onmessage = (event) =>
+    typeof event.data === 'string' ? received.push(event.data) : onmessage?.call(socket, event);
+  office.crash('ann');
+  await sim.runUntil(() => sim.node('bob').leadership.isSelf);
+  expect(network.open).toEqual([]);
+  socket.send(Uint8Array.of(100, 7));
+  socket.send('hello');
+  await sim.run(1000);
+  expect(received).toEqual([7, 're: hello']);
+});
