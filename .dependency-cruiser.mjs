@@ -132,11 +132,8 @@ const rules = [
   }),
 
   ...folders('yjs', '^packages/yjs/src/', ['common/'], {
-    membership: [],
     socket: [],
     peers: [],
-    upstream: [],
-    server: [],
   }),
 ];
 

@@ -662,9 +662,6 @@ importers:
       y-protocols:
         specifier: ^1.0.7
         version: 1.0.7(yjs@13.6.33)
-      y-websocket:
-        specifier: 3.1.0
-        version: 3.1.0(yjs@13.6.33)
     devDependencies:
       '@doyen/core':
         specifier: workspace:*
@@ -705,6 +702,9 @@ importers:
       y-indexeddb:
         specifier: 9.0.12
         version: 9.0.12(yjs@13.6.33)
+      y-websocket:
+        specifier: 3.1.0
+        version: 3.1.0(yjs@13.6.33)
       yjs:
         specifier: 13.6.33
         version: 13.6.33

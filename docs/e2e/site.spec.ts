@@ -53,7 +53,7 @@ test('the API reference opens on tasks, and still lists every entry point', asyn
   await open(page, 'reference/api/');
   const main = page.getByRole('main');
   await expect(main.locator('h2')).toContainText(['Elect a leader', 'Share across tabs', 'a room']);
-  const entryPoint = main.getByRole('link', { name: '@doyen/yjs/server' });
+  const entryPoint = main.getByRole('link', { name: '@doyen/core/fence' });
   await expect(entryPoint).toBeHidden();
   await main.getByText('All entry points').click();
   await expect(entryPoint).toBeVisible();

@@ -162,40 +162,12 @@ export const PROVIDER_FAULTS: Record<ProviderFaultCode, Outcome> = {
   ),
   'apply-failed': recovers(
     'yjs/test/provider.test.ts',
-    'Y4: a throwing observer does not stop syncing',
+    'Y5b: a throwing observer does not stop syncing',
   ),
-  // The edit stays in `unsynced`.
+  // The edit stays in this document only.
   'too-large': fails(
     'yjs/test/provider.test.ts',
     'Y5: a document that does not fit into a message is a fault, not an exception',
-  ),
-  'leader-absent': recovers(
-    'yjs/test/connection.test.ts',
-    'Y10: followers sync again once an absent leader reconnects',
-  ),
-  'join-failed': recovers(
-    'yjs/test/browser/without-node.test.ts',
-    'Y20c: a failed join is a fault, and is retried until the tab shares the socket',
-  ),
-  fenced: recovers(
-    'yjs/test/islands.test.ts',
-    'Y6: a crashed lone tab is readmitted once the gate forgets its epoch',
-  ),
-  refused: recovers(
-    'yjs/test/provider.test.ts',
-    'Y1: a final close code causes a fault and is retried after 30 s',
-  ),
-  'connect-failed': recovers(
-    'yjs/test/reconnect.test.ts',
-    'Y13: failed handshakes are one fault per outage, and a quick restart is none',
-  ),
-  'upload-failed': recovers(
-    'yjs/test/connection-faults.test.ts',
-    'Y19: an upload that ends in close code %i is one fault in every tab, and backs off',
-  ),
-  'sync-failed': recovers(
-    'yjs/test/reconnect.test.ts',
-    'Y13: syncs once a server that stayed silent is fixed',
   ),
 };
 

@@ -1,12 +1,11 @@
 /**
- * A Yjs provider for many tabs and devices with one connection to the server.
+ * Syncs Yjs documents across tabs and devices.
  *
  * @packageDocumentation
  */
 export type { ProviderFault, ProviderFaultCode } from './common/fault.ts';
 export type { ProviderOptions } from './common/options.ts';
-export type { Status } from './common/status.ts';
-export { type DoyenProvider, doyenProvider, type ProviderEvents } from './provider.ts';
+export { type DoyenProvider, doyenProvider, type ProviderEvents, type Status } from './provider.ts';
 export {
   type NodeSocketOptions,
   sharedSocket,

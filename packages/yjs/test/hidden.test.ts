@@ -1,62 +1,19 @@
 import { setTimerWorker } from '@doyen/core/tabs';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { ProviderCluster, type Tab } from './provider-cluster.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { ProviderCluster } from './provider-cluster.ts';
 import { timerCount } from './virtual-platform.ts';
 
-describe.each([1, 3])('%d hidden tab(s) with one timer per minute', (nodes) => {
-  test('Y3c: stay present for another user, who stays present for them', async () => {
-    const cluster = await startHidden(nodes);
-    const { provider: outsider } = cluster.enter();
-    outsider.awareness.setLocalState({});
-    const views = [outsider, ...cluster.running.map(({ provider }) => provider)];
-    await cluster.sim.runUntil(() =>
-      views.every(({ awareness }) => awareness.getStates().size === nodes + 1),
-    );
-    const removals: number[] = [];
-    for (const { awareness } of views) {
-      awareness.on('change', ({ removed }: { removed: number[] }) => removals.push(...removed));
-    }
-    await cluster.sim.run(10 * MINUTE_MS);
-    expect(removals).toEqual([]);
-    expect(cluster.wires.urls).toHaveLength(2);
-  });
+test('Y3c: tabs that are all hidden, with one timer per minute, stay present for each other', async () => {
+  const cluster = await startHidden(3);
+  const removals = removalsIn(cluster);
+  await cluster.sim.run(10 * MINUTE_MS);
+  expect(removals).toEqual([]);
+});
 
-  test('Y1a: keep a connection that carries neither edits nor awareness', async () => {
-    const cluster = await startHidden(nodes);
-    for (const { id } of cluster.running) {
-      cluster.act(id, ({ provider }) => provider.awareness.setLocalState(null));
-    }
-    await cluster.sim.run(10 * MINUTE_MS);
-    expect(cluster.wires.urls).toHaveLength(1);
-  });
-
-  test('Y1a: have an edit confirmed promptly', async () => {
-    const cluster = await startHidden(nodes);
-    const { id, provider } = cluster.running.at(-1) as Tab;
-    cluster.act(id, ({ doc }) => doc.getText('text').insert(0, 'edit'));
-    expect(provider.unsynced).toBe(1);
-    await cluster.sim.runUntil(() => provider.unsynced === 0, { withinMs: 1_000 });
-  });
-
-  test('Y1a: reconnect promptly after the server restarts', async () => {
-    const cluster = await startHidden(nodes);
-    cluster.stopServer();
-    await cluster.sim.run(5_000);
-    cluster.startServer();
-    await cluster.sim.runUntil(() => isSynced(cluster), { withinMs: 3_000 });
-  });
-
-  test('Y1a: report a hung connection attempt after 10 s', async () => {
-    const cluster = await startHidden(nodes);
-    const id = cluster.leader?.id ?? '';
-    const [lost] = cluster.wires.of(id);
-    lost?.lose();
-    await cluster.sim.runUntil(() => cluster.wires.of(id).length === 2);
-    for (const wire of cluster.wires.of(id)) wire.deafen();
-    await cluster.sim.runUntil(() => cluster.running.every(({ faults }) => faults.length > 0), {
-      withinMs: 11_000,
-    });
-  });
+test('Y2a: hidden tabs get an edit promptly', async () => {
+  const cluster = await startHidden(3);
+  cluster.act('n3', ({ doc }) => doc.getText('text').insert(0, 'edit'));
+  await cluster.sim.runUntil(() => cluster.isConverged, { withinMs: 1_000 });
 });
 
 test('Y8a: destroying the provider of a hidden tab stops its timers and their worker', async () => {
@@ -74,7 +31,7 @@ test('Y3c: if workers are blocked, a visible tab keeps the hidden ones present',
   cluster.sim.throttle('n3', 0);
   for (let second = 0; second < 150; second++) {
     await cluster.sim.run(1_000);
-    expect(cluster.serverClients).toHaveLength(3);
+    expect(cluster.tab('n3').provider.awareness.getStates().size).toBe(3);
   }
   expect(cluster.running.flatMap(({ faults }) => faults)).toEqual([]);
 });
@@ -88,7 +45,7 @@ async function startHidden(nodes: number, createWorker = startWorker): Promise<P
     cluster.close();
     workers.clear();
   });
-  await cluster.sim.runUntil(() => cluster.running.length === nodes && isSynced(cluster));
+  await cluster.sim.runUntil(() => cluster.isSynced);
   await cluster.sim.run(MINUTE_MS + 1 - cluster.sim.now);
   for (const { id } of cluster.running) {
     cluster.sim.hide(id);
@@ -110,8 +67,16 @@ function startWorker({ sim }: ProviderCluster): Worker {
   return worker as unknown as Worker;
 }
 
-function isSynced({ running }: ProviderCluster): boolean {
-  return running.every(({ provider }) => provider.synced);
+/** Records the awareness states that any tab removes from now on. */
+function removalsIn({ running }: ProviderCluster): number[] {
+  const removals: number[] = [];
+  for (const { provider } of running) {
+    expect(provider.awareness.getStates().size).toBe(running.length);
+    provider.awareness.on('change', ({ removed }: { removed: number[] }) =>
+      removals.push(...removed),
+    );
+  }
+  return removals;
 }
 
 const workers = new Set<object>();

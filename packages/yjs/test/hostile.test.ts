@@ -9,8 +9,6 @@ const VALID: readonly RoomMessage[] = [
   {
     type: 'summary',
     wantsAnswer: true,
-    isWaiting: false,
-    server: { status: 'connected', isSynced: true },
     participants: 3,
     changes: 300,
     digest: 0xfedcba98,
@@ -24,9 +22,7 @@ const VALID: readonly RoomMessage[] = [
   },
   { type: 'update', changes: 7, count: 2, update: Y.encodeStateAsUpdate(filled()) },
   { type: 'presence', update: Uint8Array.of(1, 5, 3, 2, 123, 125) },
-  { type: 'presences', update: Uint8Array.of(1, 5, 3, 4, 110, 117, 108, 108) },
   { type: 'renew' },
-  { type: 'confirmed', of: 77, changes: 9 },
   { type: 'bye' },
 ];
 
@@ -45,7 +41,7 @@ describe('room messages', () => {
     });
   });
 
-  test.each(VALID.filter(({ type }) => ['summary', 'renew', 'confirmed', 'bye'].includes(type)))(
+  test.each(VALID.filter(({ type }) => ['summary', 'renew', 'bye'].includes(type)))(
     'Y5: $type is rejected if truncated or followed by extra bytes',
     (message) => {
       const bytes = encodeMessage(message, 1);
@@ -56,30 +52,9 @@ describe('room messages', () => {
     },
   );
 
-  test('Y5, Y14: a summary carries a fault whole, and without its cause', () => {
-    const fault = { code: 'refused', message: 'Déjà vu.', closeCode: 4401 } as const;
-    const summaryWith = (more: object): RoomMessage => ({
-      type: 'summary',
-      wantsAnswer: false,
-      isWaiting: false,
-      server: {
-        status: 'disconnected',
-        isSynced: false,
-        failure: { serial: 3, fault: { ...fault, ...more } },
-      },
-      participants: 1,
-      changes: 0,
-      digest: 0,
-    });
-    const bytes = encodeMessage(summaryWith({ cause: 'private' }), 1);
-    expect(decodeMessage(bytes).message).toEqual(summaryWith({}));
-    expect(() => decodeMessage(bytes.slice(0, -1))).toThrow();
-    expect(() => decodeMessage(Uint8Array.of(...bytes, 0))).toThrow();
-  });
-
   test('Y5: unknown types, flags and counts are refused', () => {
-    expect(() => decodeMessage(Uint8Array.of(10, 0, 0, 0, 0))).toThrow('unknown message type');
-    expect(() => decodeMessage(Uint8Array.of(0, 0, 0, 0, 0, 0b11000, 1, 0, 0, 0, 0, 0))).toThrow();
+    expect(() => decodeMessage(Uint8Array.of(7, 0, 0, 0, 0))).toThrow('unknown message type');
+    expect(() => decodeMessage(Uint8Array.of(0, 0, 0, 0, 0, 2, 1, 0, 0, 0, 0, 0))).toThrow();
     expect(() => decodeMessage(Uint8Array.of(1, 0, 0, 0, 0, 2))).toThrow();
     expect(() => decodeMessage(Uint8Array.of(3, 0, 0, 0, 0, 1, 2))).toThrow();
   });
@@ -131,7 +106,7 @@ describe('a hostile member', () => {
     ['a presence', { type: 'presence', update: Uint8Array.of(1, 5, 3, 2, 123, 124) }],
     ['a presence of two', { type: 'presence', update: twoPresences() }],
     ['a presence that is a number', { type: 'presence', update: Uint8Array.of(1, 5, 3, 1, 55) }],
-    ['endless presences', { type: 'presences', update: Uint8Array.of(255, 255, 127) }],
+    ['endless presences', { type: 'presence', update: Uint8Array.of(255, 255, 127) }],
   ] as [string, RoomMessage][])(
     'Y5: %s with malformed content causes a fault',
     async (_what, message) => {
@@ -153,19 +128,11 @@ describe('a hostile member', () => {
     await expectWorking();
   });
 
-  test('Y5: a confirmation cannot cover another session or future changes', async () => {
-    cluster.stopServer();
-    await cluster.sim.run(200);
-    cluster.act('n1', ({ doc }) => doc.getText('text').insert(0, 'x'));
-    await sendRaw(encodeMessage({ type: 'confirmed', of: 1, changes: 1_000 }, 1));
-    expect(victim.provider.unsynced).toBe(1);
-  });
-
   test('Y5: a member cannot remove another member’s own awareness state', async () => {
     const own = victim.provider.awareness.clientID;
     const doc = new Y.Doc();
     doc.clientID = own;
-    await sendRaw(encodeMessage({ type: 'presences', update: removalOf(victim) }, 1));
+    await sendRaw(encodeMessage({ type: 'presence', update: removalOf(victim) }, 1));
     expect(victim.provider.awareness.getLocalState()).not.toBeNull();
     await cluster.sim.run(200);
     expect(cluster.tab('n2').provider.awareness.getStates().has(own)).toBe(true);
@@ -188,27 +155,30 @@ describe('a hostile member', () => {
     expect(received.map(({ type }) => type)).toEqual(['state', 'ask']);
   });
 
-  test('Y2, Y4: a gap in change numbers is repaired before it is confirmed', async () => {
+  /** Sends an update with this change number, and returns whether the victim asks for what it lacks. */
+  async function isAskedAfter(changes: number, received: RoomMessage[]): Promise<boolean> {
+    received.length = 0;
+    const update = Y.encodeStateAsUpdate(new Y.Doc());
+    await sendRaw(encodeMessage({ type: 'update', changes, count: 1, update }, 1));
+    return received.some(({ type }) => type === 'ask');
+  }
+
+  test('Y2b: a gap in change numbers is repaired', async () => {
     const received = await listen();
+    expect(await isAskedAfter(5, received)).toBe(true);
     const foreign = filled();
-    const update = Y.encodeStateAsUpdate(foreign);
-    await sendRaw(encodeMessage({ type: 'update', changes: 5, count: 1, update }, 1));
-    await cluster.sim.run(1_000);
-    expect(received.map(({ type }) => type)).toContain('ask');
-    expect(received.map(({ type }) => type)).not.toContain('confirmed');
     const stateVector = Y.encodeStateVector(foreign);
+    const update = Y.encodeStateAsUpdate(foreign);
     await sendRaw(encodeMessage({ type: 'state', changes: 5, stateVector, update }, 1));
-    await cluster.sim.run(1_000);
-    expect(received).toContainEqual({ type: 'confirmed', of: 1, changes: 5 });
+    expect(await isAskedAfter(6, received)).toBe(false);
   });
 
-  test('Y4: an incomplete state message confirms nothing', async () => {
+  test('Y2b: an incomplete state message does not close a gap', async () => {
     const received = await listen();
     const stateVector = Y.encodeStateVector(new Map([[12_345, 6]]));
     const update = Y.encodeStateAsUpdate(new Y.Doc());
     await sendRaw(encodeMessage({ type: 'state', changes: 5, stateVector, update }, 1));
-    await cluster.sim.run(1_000);
-    expect(received.map(({ type }) => type)).not.toContain('confirmed');
+    expect(await isAskedAfter(6, received)).toBe(true);
   });
 
   async function expectWorking(): Promise<void> {
@@ -217,32 +187,6 @@ describe('a hostile member', () => {
     await cluster.sim.runUntil(() => text().includes('more '));
     expect(cluster.tab('n2').doc.getText('text').toString()).toContain('ours');
   }
-});
-
-describe('a hostile server', () => {
-  test.each([
-    ['an empty message', Uint8Array.of()],
-    ['an unknown type', Uint8Array.of(99, 1, 2)],
-    ['a sync message without content', Uint8Array.of(0)],
-    ['an invalid state vector', Uint8Array.of(0, 0, 1, 200)],
-    ['an invalid sync reply', Uint8Array.of(0, 1, 2, 9, 9)],
-    ['an invalid awareness update', Uint8Array.of(1, 3, 1, 5, 3)],
-  ])('Y5: %s from the server does not throw', async (_what, bytes) => {
-    const cluster = new ProviderCluster({ seed: 6, nodes: 2 });
-    try {
-      await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
-      const [wire] = [...cluster.wires.all];
-      wire?.server.send(bytes, {}, () => undefined);
-      await cluster.sim.run(100);
-      cluster.act('n2', ({ doc }) => doc.getText('text').insert(0, 'on'));
-      await cluster.sim.runUntil(() =>
-        cluster.running.every(({ provider }) => provider.unsynced === 0),
-      );
-      expect(cluster.serverDoc.getText('text').toString()).toBe('on');
-    } finally {
-      cluster.close();
-    }
-  });
 });
 
 function twoPresences(): Uint8Array {

@@ -1,6 +1,6 @@
 import { getEventListeners } from 'node:events';
 import { type DoyenNode, join, MemoryNetwork, memory } from '@doyen/core';
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Awareness } from 'y-protocols/awareness';
 import * as Y from 'yjs';
 import { doyenProvider, type ProviderOptions } from '../src/index.ts';
@@ -21,31 +21,17 @@ async function lone(): Promise<{ node: DoyenNode }> {
   return { node };
 }
 
-class Silent {
-  close(): void {
-    // Never opened.
-  }
-}
-
 describe('options', () => {
   test.each([
+    [{ node: undefined }, TypeError],
     [{ node: null }, TypeError],
     [{ node: {} }, TypeError],
     [{ room: undefined }, TypeError],
     [{ room: '' }, RangeError],
     [{ room: 'x'.repeat(101) }, RangeError],
     [{ room: 'a\nb' }, RangeError],
-    [{ url: 'https://example' }, RangeError],
-    [{ url: 'ws://example/?token=1' }, RangeError],
-    [{ url: 5 }, TypeError],
     [{ awareness: {} }, TypeError],
-    [{ params: { token: 5 } }, TypeError],
-    [{ params: 'token' }, TypeError],
-    [{ user: 'ann' }, TypeError],
-    [{ user: '', node: undefined }, RangeError],
-    [{ user: 7, node: undefined }, TypeError],
-    [{ fallback: 'yes' }, TypeError],
-    [{ WebSocket: {} }, TypeError],
+    [{ connect: 'yes' }, TypeError],
     [{ disableBc: true }, TypeError],
   ])('Y8: errors name the invalid option (%j)', async (wrong, ErrorClass) => {
     const options = { ...(await lone()), room: 'r', ...wrong } as ProviderOptions;
@@ -54,11 +40,13 @@ describe('options', () => {
     expect(() => doyenProvider(new Y.Doc(), options)).toThrow(name);
   });
 
-  test.each([{ url: 'ws://example/?token=s3cret' }, { params: 'token=s3cret' }])(
-    'Y16: an invalid option that may hold a token is not quoted (%j)',
-    async (wrong) => {
-      const options = { ...(await lone()), room: 'r', ...wrong } as ProviderOptions;
-      expect(() => doyenProvider(new Y.Doc(), options)).toThrow(/^(?!.*s3cret).*must be/);
+  test.each(['url', 'user', 'params', 'fallback', 'WebSocket'])(
+    'Y8b: the option %s points to sharedSocket(), without quoting its value',
+    (name) => {
+      const options = { room: 'r', [name]: 's3cret' } as unknown as ProviderOptions;
+      const open = () => doyenProvider(new Y.Doc(), options);
+      expect(open).toThrow(TypeError);
+      expect(open).toThrow(new RegExp(`^(?!.*s3cret).*"${name}".*sharedSocket\\(\\)`));
     },
   );
 
@@ -70,16 +58,6 @@ describe('options', () => {
       );
     }
     doyenProvider(new Y.Doc(), options).destroy();
-  });
-
-  test('Y8: a url without any WebSocket is unsupported', async () => {
-    const options = { ...(await lone()), room: 'r', url: 'ws://server' };
-    const { WebSocket } = globalThis;
-    Object.assign(globalThis, { WebSocket: undefined });
-    undo.push(() => void Object.assign(globalThis, { WebSocket }));
-    expect(() => doyenProvider(new Y.Doc(), options)).toThrow(
-      expect.objectContaining({ code: 'unsupported' }),
-    );
   });
 
   test('Y8: rejects a node that has left', async () => {
@@ -102,102 +80,6 @@ describe('options', () => {
       other.destroy();
     });
   });
-
-  test('Y8: a room name can contain reserved URL characters', async () => {
-    const urls: string[] = [];
-    class Recorder extends Silent {
-      constructor(url: string) {
-        super();
-        urls.push(url);
-      }
-    }
-    const { node } = await lone();
-    await node.leadership.waitForLeader();
-    const doc = new Y.Doc();
-    const options = { url: 'ws://server/', room: 'a/b?c#d', params: { token: 'x y' } };
-    const provider = doyenProvider(doc, { node, WebSocket: Recorder, ...options });
-    undo.push(() => provider.destroy());
-    await new Promise((resolve) => setTimeout(resolve));
-    const { pathname, searchParams } = new URL(urls[0] ?? '');
-    expect(pathname).toBe('/a/b%3Fc%23d');
-    expect(searchParams.get('token')).toBe('x y');
-  });
-});
-
-describe('params', () => {
-  test('Y1: params() is called each term, and a pending call does not block the next term', async () => {
-    const cluster = new ProviderCluster({ seed: 13, nodes: 1 });
-    undo.push(() => cluster.close());
-    await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
-    const { doc, provider } = cluster.tab('n1');
-    provider.destroy();
-    const { room } = provider;
-    const node = cluster.sim.node('n1');
-    let asked = 0;
-    const again = runAs('n1', () =>
-      doyenProvider(doc, {
-        node,
-        room,
-        url: 'ws://server',
-        WebSocket: cluster.wires.socketClass('n1'),
-        params: () => {
-          asked += 1;
-          return asked === 1 ? new Promise(() => undefined) : { token: String(asked) };
-        },
-      }),
-    );
-    undo.push(() => again.destroy());
-    await cluster.sim.run(1_000);
-    expect(again.status).toBe('connecting');
-    await node.leadership.resign();
-    await cluster.sim.runUntil(() => again.synced);
-    expect(cluster.wires.urls.at(-1)).toContain('token=2');
-  });
-
-  test('Y1: a failing params() causes a fault and is retried', async () => {
-    const cluster = new ProviderCluster({ seed: 14, nodes: 1 });
-    undo.push(() => cluster.close());
-    await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
-    const { doc, provider } = cluster.tab('n1');
-    provider.destroy();
-    let asked = 0;
-    const again = runAs('n1', () =>
-      doyenProvider(doc, {
-        node: cluster.sim.node('n1'),
-        room: provider.room,
-        url: 'ws://server',
-        WebSocket: cluster.wires.socketClass('n1'),
-        params: async () => {
-          asked += 1;
-          if (asked === 1) throw new Error('no token');
-          return { token: 'good' };
-        },
-      }),
-    );
-    undo.push(() => again.destroy());
-    const faults: unknown[] = [];
-    again.on('fault', ({ code }) => faults.push(code));
-    await cluster.sim.run(1_000);
-    expect([faults, again.status]).toEqual([['refused'], 'disconnected']);
-    await cluster.sim.runUntil(() => again.synced, { withinMs: 31_000 });
-  });
-
-  test('Y1: a final close code causes a fault and is retried after 30 s', async () => {
-    const cluster = new ProviderCluster({ seed: 15, nodes: 2 });
-    undo.push(() => cluster.close());
-    await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
-    const before = cluster.wires.urls.length;
-    for (const wire of [...cluster.wires.all]) wire.server.close(4401, 'token expired');
-    await cluster.sim.run(29_000);
-    expect(cluster.wires.urls.length).toBe(before);
-    expect(cluster.leader?.faults).toMatchObject([{ code: 'refused', closeCode: 4401 }]);
-    expect(cluster.running.map(({ provider }) => provider.status)).toEqual(
-      Array(2).fill('disconnected'),
-    );
-    await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced), {
-      withinMs: 3_000,
-    });
-  });
 });
 
 describe('teardown', () => {
@@ -213,7 +95,7 @@ describe('teardown', () => {
     ].flat().length;
   }
 
-  test('Y8: destroy() is idempotent and leaks no timers, listeners or connections', async () => {
+  test('Y8: destroy() is idempotent and leaks no timers or listeners', async () => {
     const cluster = new ProviderCluster({ seed: 7, nodes: 2 });
     undo.push(() => cluster.close());
     await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
@@ -224,13 +106,12 @@ describe('teardown', () => {
       expect(provider.status).toBe('disconnected');
       await cluster.sim.run(100);
       // Compare the difference, because the simulator adds its own listeners.
-      expect(doubled - listeners(cluster, id)).toBe(10);
+      expect(doubled - listeners(cluster, id)).toBe(9);
       const { _observers } = doc as unknown as { _observers: Map<string, Set<unknown>> };
       expect([...(_observers.get('update') ?? [])]).toEqual([]);
     }
     await cluster.sim.run(100);
     expect(cluster.running.map(({ id }) => timerCount(id))).toEqual([0, 0]);
-    expect(cluster.wires.open).toBe(0);
   });
 
   test('Y8: opening, closing and reopening in one task leaves a working provider', async () => {
@@ -242,16 +123,13 @@ describe('teardown', () => {
     const options = {
       node: cluster.sim.node(id),
       room: provider.room,
-      url: 'ws://server',
-      WebSocket: cluster.wires.socketClass(id),
     };
     runAs(id, () => doyenProvider(doc, options).destroy());
     const again = runAs(id, () => doyenProvider(doc, options));
     undo.push(() => again.destroy());
     cluster.act(id, () => doc.getText('text').insert(0, 'again'));
-    await cluster.sim.runUntil(() => again.synced && again.unsynced === 0);
-    expect(cluster.serverDoc.getText('text').toString()).toBe('again');
-    expect(cluster.wires.open).toBe(1);
+    await cluster.sim.runUntil(() => again.synced);
+    expect(cluster.tab('n1').doc.getText('text').toString()).toBe('again');
   });
 
   test('Y8: the provider is destroyed with its document or node', async () => {
@@ -283,21 +161,6 @@ describe('teardown', () => {
 });
 
 describe('faults', () => {
-  test('Y1: reports a fault if the leader has not opened the room', async () => {
-    // The follower is not a candidate, or it would receive leadership.
-    const cluster = new ProviderCluster({
-      seed: 10,
-      nodes: ['n1', { id: 'n2', candidate: false }],
-    });
-    undo.push(() => cluster.close());
-    await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
-    cluster.leader?.provider.destroy();
-    const [follower] = cluster.followers;
-    await cluster.sim.run(30_000);
-    expect(follower?.faults.map(({ code }) => code)).toEqual(['leader-absent']);
-    expect(follower?.provider.status).toBe('connecting');
-  });
-
   test('Y5: a document that does not fit into a message is a fault, not an exception', async () => {
     const cluster = new ProviderCluster({ seed: 11, nodes: 2 });
     undo.push(() => cluster.close());
@@ -307,10 +170,9 @@ describe('faults', () => {
     cluster.act(one.id, ({ doc }) => doc.getMap('map').set('big', 'x'.repeat(17 * 1024 * 1024)));
     await cluster.sim.run(1_000);
     expect(one.faults.map(({ code }) => code)).toContain('too-large');
-    expect(one.provider.unsynced).toBe(1);
   });
 
-  test('Y4: a throwing observer does not stop syncing', async () => {
+  test('Y5b: a throwing observer does not stop syncing', async () => {
     const cluster = new ProviderCluster({ seed: 12, nodes: 2 });
     undo.push(() => cluster.close());
     await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
@@ -323,5 +185,52 @@ describe('faults', () => {
     await cluster.sim.run(500);
     expect(one.doc.getText('text').toString()).toBe('on');
     expect(one.faults).toMatchObject([{ code: 'apply-failed' }]);
+  });
+
+  test('Y5b: an awareness listener that throws keeps a provider neither from disconnecting nor from connecting', async () => {
+    const cluster = new ProviderCluster({ seed: 10, nodes: 2 });
+    undo.push(() => cluster.close());
+    await cluster.sim.runUntil(() => cluster.isSynced);
+    const { provider, faults } = cluster.tab('n1');
+    const { awareness } = cluster.tab('n2').provider;
+    const listener = (): never => {
+      throw new Error('A bug in the app');
+    };
+    provider.awareness.on('update', listener);
+    undo.push(() => provider.awareness.off('update', listener));
+    runAs('n1', () => provider.disconnect());
+    await cluster.sim.runUntil(() => awareness.getStates().size === 1);
+    runAs('n1', () => provider.connect());
+    await cluster.sim.runUntil(() => provider.synced && provider.awareness.getStates().size === 2);
+    expect(new Set(faults.map(({ code }) => code))).toEqual(new Set(['apply-failed']));
+  });
+});
+
+describe('a fault that nobody listens to', () => {
+  /** Sends three malformed messages to a provider, and returns what is logged. */
+  async function logOf({ hasListener }: { readonly hasListener: boolean }): Promise<string[]> {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+    onTestFinished(() => warn.mockRestore());
+    const cluster = new ProviderCluster({ seed: 3, nodes: 2 });
+    undo.push(() => cluster.close());
+    await cluster.sim.runUntil(() => cluster.isSynced);
+    const node = cluster.sim.node('n1');
+    const provider = runAs('n1', () => doyenProvider(new Y.Doc(), { node, room: 'r' }));
+    undo.push(() => provider.destroy());
+    if (hasListener) provider.on('fault', () => undefined);
+    const channel = cluster.sim.node('n2').channel('doyen.yjs.v1/r');
+    for (let at = 0; at < 3; at += 1) channel.send('n1', Uint8Array.of(99));
+    await cluster.sim.run(1_000);
+    return warn.mock.calls.map((values) => values.slice(1).join(' '));
+  }
+
+  test('Y21: is logged once, with the name of the document', async () => {
+    expect(await logOf({ hasListener: false })).toEqual([
+      expect.stringMatching(/^\[doyen\] malformed in document "r": .*n2/),
+    ]);
+  });
+
+  test('Y21: is not logged once there is a listener', async () => {
+    expect(await logOf({ hasListener: true })).toEqual([]);
   });
 });

@@ -16,7 +16,7 @@ async function start(role = 'leader') {
   ];
   const { room } = first;
   const node = cluster.sim.node(id);
-  const options = { node, room, url: 'ws://server', WebSocket: cluster.wires.socketClass(id) };
+  const options = { node, room };
 
   function create(doc = new Y.Doc()): DoyenProvider {
     const provider = runAs(id, () => doyenProvider(doc, { ...options, connect: false }));
@@ -27,13 +27,12 @@ async function start(role = 'leader') {
   async function expectToSync(provider: DoyenProvider, text: string): Promise<void> {
     runAs(id, () => provider.connect());
     await cluster.sim.run(2_000);
-    for (const doc of [provider.doc, other.doc, cluster.serverDoc])
-      expect(doc.getText('text').toString()).toBe(text);
-    expect([provider.synced, provider.unsynced, other.provider.synced]).toEqual([true, 0, true]);
+    for (const doc of [provider.doc, other.doc]) expect(doc.getText('text').toString()).toBe(text);
+    expect([provider.synced, other.provider.synced]).toEqual([true, true]);
     expect(other.faults).toEqual([]);
   }
 
-  return { cluster, first, other, create, expectToSync };
+  return { first, other, create, expectToSync };
 }
 
 const write = ({ doc }: DoyenProvider, text: string) => doc.getText('text').insert(0, text);
@@ -44,8 +43,7 @@ test.each([
   ['follower', 'the same'],
   ['follower', 'a new'],
 ])('Y8c: a %s that remounts with %s document syncs edits and cursors', async (role, which) => {
-  const { cluster, first, other, create, expectToSync } = await start(role);
-  const outsider = cluster.enter();
+  const { first, other, create, expectToSync } = await start(role);
   write(first, 'before');
   for (let cursor = 0; cursor < 50; cursor += 1) first.awareness.setLocalState({ cursor });
   await expectToSync(first, 'before');
@@ -55,12 +53,8 @@ test.each([
   await expectToSync(second, 'before');
   write(second, 'after ');
   await expectToSync(second, 'after before');
-  for (const { provider } of [other, outsider]) {
-    const cursors = [...provider.awareness.getStates().values()].flatMap(
-      ({ cursor }) => cursor ?? [],
-    );
-    expect(cursors).toEqual(['new']);
-  }
+  const states = [...other.provider.awareness.getStates().values()];
+  expect(states.flatMap(({ cursor }) => cursor ?? [])).toEqual(['new']);
 });
 
 test.each([0, 1])(
@@ -74,7 +68,7 @@ test.each([0, 1])(
   },
 );
 
-test('Y8c: unsynced edits are sent by the next provider of the same document', async () => {
+test('Y8c: offline edits are sent by the next provider of the same document', async () => {
   const { first, create, expectToSync } = await start();
   first.disconnect();
   write(first, 'offline');
@@ -88,7 +82,7 @@ test('Y8, Y8c: an earlier provider keeps its edits, and can connect once the roo
   write(first, 'offline');
   await expectToSync(second, '');
   expect(() => first.connect()).toThrow(/^connect\(\): room .* is already open/);
-  expect([first.status, first.unsynced]).toEqual(['disconnected', 1]);
+  expect(first.status).toBe('disconnected');
   second.disconnect();
   await expectToSync(first, 'offline');
 });
@@ -102,15 +96,4 @@ test('Y8: destroying an earlier provider does not free the room', async () => {
   expect(() => create()).toThrow('already open');
   write(second, 'still');
   await expectToSync(second, 'still');
-});
-
-test('Y8c, Y10: a provider that has taken the room back hands over when it disconnects', async () => {
-  const { cluster, first, other, create, expectToSync } = await start();
-  first.disconnect();
-  create();
-  await expectToSync(first, '');
-  expect(cluster.leader).not.toBe(other);
-  first.disconnect();
-  await cluster.sim.run(2_000);
-  expect(cluster.leader).toBe(other);
 });

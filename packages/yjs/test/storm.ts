@@ -4,15 +4,12 @@ import { runAs } from './virtual-platform.ts';
 
 /** Generates seeded random edits and faults. */
 export class Storm {
-  /** Changes that were reported as confirmed but were missing on the server. */
-  readonly falseConfirmations: string[] = [];
   readonly #cluster: ProviderCluster;
   readonly #random: () => number;
   /** Every inserted piece of text, with its author. */
   readonly #pieces: { readonly text: string; readonly tab: Tab }[] = [];
   /** Tabs that were told to leave. They count as running until they have finished. */
   readonly #leavers = new Set<string>();
-  #isServerUp = true;
   #editCount = 0;
 
   constructor(cluster: ProviderCluster, seed: number) {
@@ -28,7 +25,6 @@ export class Storm {
       await sim.run(this.#random() * 400);
       if (this.#random() < 0.12) this.#fault();
       else this.#editSomewhere();
-      this.#checkConfirmations();
     }
   }
 
@@ -36,7 +32,7 @@ export class Storm {
   async calm(): Promise<void> {
     const { sim } = this.#cluster;
     for (const id of sim.running) {
-      this.#cluster.resume(id);
+      sim.resume(id);
       // The node may have finished leaving in the meantime.
       if (!sim.running.includes(id)) continue;
       sim.throttle(id, 0);
@@ -44,7 +40,6 @@ export class Storm {
     }
     sim.net.heal();
     sim.net.loss(0);
-    this.#cluster.startServer();
     if (sim.running.every((id) => this.#leavers.has(id))) sim.add('last');
     await sim.run(1);
   }
@@ -83,21 +78,20 @@ export class Storm {
 
   #fault(): void {
     const { sim } = this.#cluster;
-    const kind = Math.floor(this.#random() * 14);
+    const kind = Math.floor(this.#random() * 13);
     const tab = this.#pick(this.#cluster.running);
-    if (kind === 0 && sim.running.length > 2 && tab) this.#cluster.crash(tab.id);
+    if (kind === 0 && sim.running.length > 2 && tab) sim.crash(tab.id);
     if (kind === 1 && sim.ids.length < 12) sim.add(`m${sim.ids.length}`);
-    if (kind === 2 && tab) this.#cluster.pause(tab.id);
-    if (kind === 3) for (const { id } of this.#cluster.running) this.#cluster.resume(id);
+    if (kind === 2 && tab) sim.pause(tab.id);
+    if (kind === 3) for (const { id } of this.#cluster.running) sim.resume(id);
     if (kind === 4) this.#partition();
     if (kind === 5) sim.net.heal();
     if (kind === 6) sim.net.loss(this.#random() * 0.2);
     if (kind === 7) sim.net.loss(0);
-    if (kind === 8) this.#toggleServer();
-    if (kind === 10 && tab) this.#cluster.freeze(tab.id);
-    if (kind === 11 && tab) sim.throttle(tab.id, this.#random() < 0.5 ? 0 : 1_000);
-    if (kind === 9 && sim.running.length > 2 && tab) this.#leave(tab);
-    if (kind >= 12) this.#toggleConnection(this.#pick(this.#awake()));
+    if (kind === 9 && tab) sim.freeze(tab.id);
+    if (kind === 10 && tab) sim.throttle(tab.id, this.#random() < 0.5 ? 0 : 1_000);
+    if (kind === 8 && sim.running.length > 2 && tab) this.#leave(tab);
+    if (kind >= 11) this.#toggleConnection(this.#pick(this.#awake()));
   }
 
   #leave({ id }: Tab): void {
@@ -116,27 +110,6 @@ export class Storm {
     const [one, two] = [[] as string[], [] as string[]];
     for (const id of sim.running) (this.#random() < 0.5 ? one : two).push(id);
     sim.net.partition([one, two]);
-  }
-
-  #toggleServer(): void {
-    this.#isServerUp = !this.#isServerUp;
-    if (this.#isServerUp) this.#cluster.startServer();
-    else this.#cluster.stopServer();
-  }
-
-  /** Checks that the server has every insertion from tabs whose `unsynced` is 0. */
-  #checkConfirmations(): void {
-    let text: string;
-    try {
-      text = this.#cluster.serverDoc.getText('text').toString();
-    } catch (_nobodyYet) {
-      return;
-    }
-    for (const { text: piece, tab } of this.#pieces) {
-      if (tab.provider.unsynced === 0 && tab.doc.getText('text').toString().includes(piece)) {
-        if (!text.includes(piece)) this.falseConfirmations.push(piece);
-      }
-    }
   }
 
   #awake(): Tab[] {

@@ -10,7 +10,6 @@ import { websocket } from '@doyen/core/websocket';
 import { expect, onTestFinished, test } from 'vitest';
 import { isReactive, reactive } from 'vue';
 import * as Y from 'yjs';
-import { hocuspocusProvider } from '../src/hocuspocus.ts';
 import { doyenProvider } from '../src/index.ts';
 
 test("handles work inside Vue's reactive()", async () => {
@@ -44,13 +43,6 @@ test("handles work inside Vue's reactive()", async () => {
     storeFence: storeFence({ store }),
     httpFence: httpFence({ url: 'https://example.com' }),
     provider: doyenProvider(new Y.Doc(), { node, room: 'a' }),
-    hocuspocus: hocuspocusProvider(new Y.Doc(), {
-      node,
-      room: 'b',
-      url: 'wss://example.com',
-      connect: false,
-      WebSocket: class {} as never,
-    }),
   });
 
   // A plain object works behind a proxy, but the methods of a class cannot reach its private fields.
@@ -62,8 +54,6 @@ test("handles work inside Vue's reactive()", async () => {
     const stream = reactive(api.count()[Symbol.asyncIterator]());
     expect(await stream.next()).toEqual({ done: false, value: 1 });
   }
-  for (const provider of [handles.provider, handles.hocuspocus]) {
-    provider.destroy();
-    expect(provider.status).toBe('disconnected');
-  }
+  handles.provider.destroy();
+  expect(handles.provider.status).toBe('disconnected');
 });

@@ -53,7 +53,7 @@ it('is a pnpm workspace built on simple-peer, Yjs, y-websocket, Vite, Vitest and
     );
   expect(manifest('.').packageManager).toMatch(/^pnpm@/);
   expect(manifest('packages/webrtc').devDependencies).toHaveProperty('simple-peer');
-  expect(manifest('packages/yjs').dependencies).toHaveProperty('y-websocket');
+  expect(manifest('packages/yjs').devDependencies).toHaveProperty('y-websocket');
   expect(manifest('packages/yjs').peerDependencies).toHaveProperty('yjs');
   for (const tool of ['vite', 'vitest', '@playwright/test']) {
     expect(manifest('.').devDependencies).toHaveProperty([tool]);

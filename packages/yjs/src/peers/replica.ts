@@ -1,6 +1,5 @@
 import * as Y from 'yjs';
 import type { ProviderFault } from '../common/fault.ts';
-import type { ServerState } from '../common/status.ts';
 import { hasIntegrated, hasReached, readUpdate } from '../common/update.ts';
 import { digestOf } from './digest.ts';
 import type { RoomMessage } from './message.ts';
@@ -11,21 +10,9 @@ export interface ReplicaContext {
   readonly room: Room;
   /** Origin of transactions that apply what members send. */
   readonly origin: object;
-  /** Whether a transaction applied what the server sent. */
-  isFromServer(origin: unknown): boolean;
-  /** The state of this node's own server connection. */
-  server(): ServerState;
   /** Called when the provider's public state may have changed. */
   changed(): void;
-  /** Called when the document, or only its change counts, may need the server's confirmation. */
-  unconfirmed(what: { readonly isInDocument: boolean }): void;
   fault(fault: ProviderFault): void;
-}
-
-/** How many changes a document contains from each participant, including this node. */
-export interface ChangeCounts {
-  readonly own: number;
-  readonly others: ReadonlyMap<Participant, number>;
 }
 
 /**
@@ -33,12 +20,12 @@ export interface ChangeCounts {
  *
  * Local changes are broadcast immediately. Lost updates are repaired by anti-entropy: participants
  * compare digests, with the leader if there is one, and exchange what is missing. There is no
- * resend queue. The leader relays whatever it learns from these exchanges or from the server.
+ * resend queue. The leader relays whatever it learns from these exchanges.
  */
 export class Replica {
   readonly #context: ReplicaContext;
-  #changes: number;
-  #confirmed = 0;
+  /** Numbers the local changes, so that a receiver notices a lost update even if it only deleted. */
+  #changes = 0;
   #digest: number | null = null;
   #outgoing: { readonly update: Uint8Array; readonly isOwn: boolean }[] = [];
   /** Whether the update being applied must be relayed to the other participants. */
@@ -49,6 +36,7 @@ export class Replica {
   #isDiscovering = false;
   /** The most participants that a summary has reported since this replica last settled. */
   #expectedCount = 0;
+  /** Whether all members have had time to answer the first `discover()`. */
   #hasSettled = false;
   #settleTimer: ReturnType<typeof setTimeout> | undefined;
   #isUnsettled = false;
@@ -57,10 +45,7 @@ export class Replica {
 
   constructor(context: ReplicaContext) {
     this.#context = context;
-    const { doc } = context;
-    // Existing content counts as one change for the server to confirm.
-    this.#changes = doc.store.clients.size > 0 ? 1 : 0;
-    doc.on('update', this.#onUpdate);
+    context.doc.on('update', this.#onUpdate);
   }
 
   close(): void {
@@ -69,41 +54,10 @@ export class Replica {
     clearTimeout(this.#settleTimer);
   }
 
-  /** The number of local changes that the server has not confirmed. */
-  get unconfirmed(): number {
-    return this.#changes - this.#confirmed;
-  }
-
-  /** Whether this document has caught up with the leader's. Always true on the leader. */
-  get isCaughtUp(): boolean {
-    const { room } = this.#context;
-    return room.isLeader || room.leader?.instance === this.#caughtUpWith;
-  }
-
-  /** Whether all members have had time to answer the first `discover()`. */
-  get hasSettled(): boolean {
-    return this.#hasSettled;
-  }
-
-  get changeCounts(): ChangeCounts {
-    const others = new Map<Participant, number>();
-    for (const participant of this.#context.room.participants.values()) {
-      others.set(participant, participant.changes);
-    }
-    return { own: this.#changes, others };
-  }
-
-  /** Records that the server has these changes, and notifies their authors. */
-  confirm({ own, others }: ChangeCounts): void {
-    const { room, changed } = this.#context;
-    this.#confirmed = Math.max(this.#confirmed, own);
-    for (const [participant, changes] of others) {
-      const { id, session, confirmedChanges } = participant;
-      if (changes <= confirmedChanges || room.participants.get(id) !== participant) continue;
-      participant.confirmedChanges = changes;
-      room.send(id, { type: 'confirmed', of: session, changes });
-    }
-    changed();
+  /** Whether members have had time to answer, and this document has caught up with the leader's. */
+  get isSynced(): boolean {
+    const { leader } = this.#context.room;
+    return this.#hasSettled && (!leader || leader.instance === this.#caughtUpWith);
   }
 
   /** Starts syncing from scratch, since others may have edited while this node was disconnected. */
@@ -115,10 +69,10 @@ export class Replica {
 
   /** Sends the last local changes, before this node disconnects. */
   end(): void {
-    this.flush();
+    this.#flush();
     const { leader } = this.#context.room;
     // Updates were withheld from it, and this node will be gone by the time it asks for them.
-    if (leader?.isBehind && this.unconfirmed > 0) this.#sendState(leader);
+    if (leader?.isBehind) this.#sendState(leader);
   }
 
   /** Asks one member, or all of them, to reply if they participate in the room. */
@@ -135,12 +89,6 @@ export class Replica {
     this.#context.room.send(participant.id, this.#summary());
   }
 
-  /** Summaries also carry the server connection's status, so this publishes status changes. */
-  broadcastSummary(): void {
-    for (const participant of this.#context.room.participants.values())
-      this.sendSummary(participant);
-  }
-
   /** Requests missing changes from a participant, and by default has it do the same. */
   exchange(participant: Participant, { isMutual = true } = {}): void {
     if (participant.isAsked) return;
@@ -152,21 +100,12 @@ export class Replica {
   leaderChanged(): void {
     const { room } = this.#context;
     if (room.isLeader) {
-      for (const participant of room.participants.values()) participant.isAsked = false;
-      this.broadcastSummary();
+      for (const participant of room.participants.values()) {
+        participant.isAsked = false;
+        this.sendSummary(participant);
+      }
     } else if (room.leader) this.sendSummary(room.leader);
     else if (room.isLeaderAbsent) this.discover();
-  }
-
-  /** Sends batched updates now instead of in the next microtask. */
-  flush(): void {
-    const outgoing = this.#outgoing.splice(0);
-    const { room } = this.#context;
-    if (outgoing.length === 0 || room.participants.size === 0) return;
-    const updates = outgoing.map(({ update }) => update);
-    const update = updates.length === 1 ? updates[0] : Y.mergeUpdates(updates);
-    const count = outgoing.filter(({ isOwn }) => isOwn).length;
-    if (update) room.broadcast({ type: 'update', changes: this.#changes, count, update });
   }
 
   /** Call every few seconds. */
@@ -191,35 +130,40 @@ export class Replica {
         return this.#handleState(participant, message);
       case 'update':
         return this.#handleUpdate(participant, message);
-      case 'confirmed':
-        return this.#handleConfirmed(message);
     }
   }
 
   readonly #onUpdate = (update: Uint8Array, origin: unknown): void => {
-    const { origin: own, isFromServer, unconfirmed, changed } = this.#context;
     this.#digest = null;
-    const isFromMember = origin === own;
-    const isOwn = !isFromMember && !isFromServer(origin);
+    // Updates from the document's other providers count as local, because no member may have them yet (Y22).
+    const isOwn = origin !== this.#context.origin;
     if (isOwn) this.#changes += 1;
-    if (!isFromMember || this.#isRelaying) this.#send(update, isOwn);
-    if (!isFromServer(origin)) unconfirmed({ isInDocument: true });
+    if (isOwn || this.#isRelaying) this.#send(update, isOwn);
     this.#settleSoon();
-    if (isOwn) changed();
   };
 
   #send(update: Uint8Array, isOwn: boolean): void {
     this.#outgoing.push({ update, isOwn });
     // Batch synchronous changes into one message.
-    if (this.#outgoing.length === 1) queueMicrotask(() => this.flush());
+    if (this.#outgoing.length === 1) queueMicrotask(() => this.#flush());
+  }
+
+  /** Sends batched updates now instead of in the next microtask. */
+  #flush(): void {
+    const outgoing = this.#outgoing.splice(0);
+    const { room } = this.#context;
+    if (outgoing.length === 0 || room.participants.size === 0) return;
+    const updates = outgoing.map(({ update }) => update);
+    const update = updates.length === 1 ? updates[0] : Y.mergeUpdates(updates);
+    const count = outgoing.filter(({ isOwn }) => isOwn).length;
+    if (update) room.broadcast({ type: 'update', changes: this.#changes, count, update });
   }
 
   #handleSummary(
     participant: Participant,
     summary: RoomMessage & { readonly type: 'summary' },
   ): void {
-    const { room, changed, unconfirmed } = this.#context;
-    participant.server = summary.server;
+    const { room, changed } = this.#context;
     if (summary.wantsAnswer) this.sendSummary(participant);
     // The sender knows more participants, so a discovery message is lost or on its way. In a crowd it is
     // the latter, and asking again for each summary would multiply the traffic that delays it.
@@ -233,10 +177,6 @@ export class Replica {
     } else if (room.isLeader || participant === room.leader || this.#isLeaderless()) {
       this.exchange(participant);
     }
-    if (summary.isWaiting) {
-      participant.confirmedChanges = 0;
-      unconfirmed({ isInDocument: false });
-    }
     changed();
   }
 
@@ -248,7 +188,7 @@ export class Replica {
   /** Sends what `known` lacks, by default everything. Returns `false` if that state vector is malformed. */
   #sendState(participant: Participant, known?: Uint8Array): boolean {
     const { doc, room } = this.#context;
-    this.flush();
+    this.#flush();
     let update: Uint8Array;
     try {
       update = Y.encodeStateAsUpdate(doc, known);
@@ -295,18 +235,9 @@ export class Replica {
     else this.exchange(participant);
   }
 
-  #handleConfirmed({ of, changes }: RoomMessage & { readonly type: 'confirmed' }): void {
-    const { room, changed } = this.#context;
-    if (of !== room.session) return;
-    this.#confirmed = Math.max(this.#confirmed, Math.min(changes, this.#changes));
-    changed();
-  }
-
   /** Records that the document contains the participant's changes up to this number. */
   #recordChanges(participant: Participant, changes: number): void {
-    if (changes <= participant.changes) return;
-    participant.changes = changes;
-    this.#context.unconfirmed({ isInDocument: false });
+    participant.changes = Math.max(participant.changes, changes);
   }
 
   #apply(from: Participant, update: Uint8Array, { shouldRelay }: { shouldRelay: boolean }): void {
@@ -336,12 +267,10 @@ export class Replica {
   }
 
   #summary({ wantsAnswer = false } = {}): RoomMessage {
-    this.flush();
+    this.#flush();
     return {
       type: 'summary',
       wantsAnswer,
-      isWaiting: this.unconfirmed > 0,
-      server: this.#context.server(),
       participants: this.#context.room.participants.size + 1,
       changes: this.#changes,
       digest: this.#currentDigest(),

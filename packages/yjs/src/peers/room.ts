@@ -1,7 +1,6 @@
 import type { Channel, DoyenNode, Member } from '@doyen/core';
 import { uint32 } from 'lib0/random';
 import type { ProviderFault } from '../common/fault.ts';
-import type { ServerState } from '../common/status.ts';
 import { decodeMessage, encodeMessage, type RoomMessage } from './message.ts';
 
 /** A remote member whose provider is connected to the room. */
@@ -10,12 +9,8 @@ export interface Participant {
   readonly instance: string;
   /** A random ID that changes each time the member connects. */
   readonly session: number;
-  /** The state of its own server connection. */
-  server: ServerState;
   /** How many of its changes the local document contains. */
   changes: number;
-  /** The change count in the last `confirmed` message sent to it. */
-  confirmedChanges: number;
   /** Whether an `ask` sent to it is still unanswered. */
   isAsked: boolean;
   /** A message to it was dropped or queued. Updates are withheld until the next summary. */
@@ -38,8 +33,6 @@ export interface RoomListener {
   leaderChanged(): void;
   /** A participant's `isBehind` flag was set. */
   behind(): void;
-  /** A member sent a message while this node was disconnected. */
-  declined(memberId: string): void;
   fault(fault: ProviderFault): void;
 }
 
@@ -47,42 +40,35 @@ export interface RoomListener {
 export class Room {
   readonly participants = new Map<string, Participant>();
   readonly name: string;
-  /** The node on which the room was last opened. `null` until then. */
-  node: DoyenNode | null = null;
+  readonly node: DoyenNode;
   /** A random ID that changes each time this node connects. */
-  session = 0;
+  #session = 0;
   readonly #listener: RoomListener;
-  #channel: Channel | undefined;
+  readonly #channel: Channel;
   /** Aborts when the room closes. */
   #subscription: AbortController | undefined;
   /** Aborts when this node disconnects; `null` while it is disconnected. */
   #connection: AbortController | null = null;
 
-  constructor(name: string, listener: RoomListener) {
+  constructor(node: DoyenNode, name: string, listener: RoomListener) {
+    this.node = node;
     this.name = name;
     this.#listener = listener;
+    this.#channel = node.channel(CHANNEL_PREFIX + name);
   }
 
-  /** Returns the same object for a node and a room name. */
-  channelOn(node: DoyenNode): Channel {
-    return node.channel(CHANNEL_PREFIX + this.name);
-  }
-
-  /** Starts to answer other members. A closed room can be opened again, also on another node. */
-  open(node: DoyenNode): void {
-    this.node = node;
-    this.#channel = this.channelOn(node);
+  /** Starts to answer other members. A closed room can be opened again. */
+  open(): void {
     this.#subscription = new AbortController();
     const { signal } = this.#subscription;
     this.#channel.addEventListener('message', (event) => this.#receive(event), { signal });
   }
 
-  /** @param node - The node on which the room is open. */
-  connect(node: DoyenNode): void {
+  connect(): void {
     // The new ID reveals the reconnect to members that missed the `bye`.
-    this.session = uint32();
+    this.#session = uint32();
     this.#connection = new AbortController();
-    this.#listen(node, this.#connection.signal);
+    this.#listen(this.#connection.signal);
   }
 
   disconnect(): void {
@@ -98,23 +84,23 @@ export class Room {
 
   /** Sends to every other cluster member, whether or not it is a known participant. */
   sendToMembers(message: RoomMessage): void {
-    for (const { id } of this.node?.members ?? []) this.send(id, message);
+    for (const { id } of this.node.members) this.send(id, message);
   }
 
   sendToNonParticipants(message: RoomMessage): void {
-    for (const { id } of this.node?.members ?? []) {
+    for (const { id } of this.node.members) {
       if (!this.participants.has(id)) this.send(id, message);
     }
   }
 
   send(memberId: string, message: RoomMessage): void {
-    if (memberId !== this.node?.id) this.#post(memberId, encodeMessage(message, this.session));
+    if (memberId !== this.node.id) this.#post(memberId, encodeMessage(message, this.#session));
   }
 
   /** Sends to all participants, except that an `update` skips those that are behind. */
   broadcast(message: RoomMessage): void {
     if (this.participants.size === 0) return;
-    const bytes = encodeMessage(message, this.session);
+    const bytes = encodeMessage(message, this.#session);
     for (const { id, isBehind } of this.participants.values()) {
       if (!isBehind || message.type !== 'update') this.#post(id, bytes);
     }
@@ -125,23 +111,24 @@ export class Room {
   }
 
   get isLeader(): boolean {
-    return this.node !== null && this.node.leadership.current?.instance === this.node.instance;
+    return this.node.leadership.current?.instance === this.node.instance;
   }
 
   /** The leader, when it is another node that has the room open. */
   get leader(): Participant | undefined {
-    const current = this.node?.leadership.current;
+    const current = this.node.leadership.current;
     const participant = current ? this.participants.get(current.id) : undefined;
     return participant?.instance === current?.instance ? participant : undefined;
   }
 
   /** Whether the leader is another node that is not a known participant. */
   get isLeaderAbsent(): boolean {
-    return Boolean(this.node?.leadership.current) && !this.isLeader && !this.leader;
+    return Boolean(this.node.leadership.current) && !this.isLeader && !this.leader;
   }
 
-  #listen(node: DoyenNode, signal: AbortSignal): void {
-    const channel = this.channelOn(node);
+  #listen(signal: AbortSignal): void {
+    const { node } = this;
+    const channel = this.#channel;
     const options = { signal };
     const listener = this.#listener;
     const known = (act: (participant: Participant) => void) => (event: { readonly from: Member }) =>
@@ -192,9 +179,7 @@ export class Room {
 
   /** Replies `bye` while disconnected. The sender missed the first one, or is running discovery. */
   #decline(memberId: string, { type }: RoomMessage): void {
-    if (type === 'bye') return;
-    this.send(memberId, { type: 'bye' });
-    this.#listener.declined(memberId);
+    if (type !== 'bye') this.send(memberId, { type: 'bye' });
   }
 
   #with(member: Member, act: (participant: Participant) => void): void {
@@ -211,7 +196,7 @@ export class Room {
 
   #post(memberId: string, bytes: Uint8Array): void {
     if (bytes.length > MAX_MESSAGE_BYTES) return this.#tooLarge(memberId, bytes.length);
-    if (this.#channel?.send(memberId, bytes) === 'sent') return;
+    if (this.#channel.send(memberId, bytes) === 'sent') return;
     const participant = this.participants.get(memberId);
     if (!participant || participant.isBehind) return;
     participant.isBehind = true;
@@ -229,10 +214,7 @@ function newParticipant({ id, instance }: Member, session: number): Participant 
     id,
     instance,
     session,
-    // A placeholder until its first summary arrives.
-    server: { status: 'connecting', isSynced: false },
     changes: 0,
-    confirmedChanges: 0,
     isAsked: false,
     isBehind: false,
     clientId: null,

@@ -2,7 +2,7 @@ import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { ChromiumFixture } from '../../../../test-support/browsers/chromium-fixture.ts';
 import type { Baseline } from '../../../../test-support/in-page/baseline.ts';
-import { type RealServer, until } from '../real-server.ts';
+import type { Site } from '../../../../test-support/site.ts';
 import type { TestPage } from './app/main.ts';
 import { type Editor, eventually, Meeting } from './meeting.ts';
 import { serveApp } from './serve-app.ts';
@@ -10,16 +10,14 @@ import { serveApp } from './serve-app.ts';
 declare const page: TestPage;
 declare const baseline: Baseline;
 
-const WITHIN = { timeout: 30_000, polling: 20 };
-
 describe('tabs of one browser', () => {
-  let server: RealServer;
+  let server: Site;
   let chromium: ChromiumFixture;
   let meeting: Meeting<Editor>;
 
   beforeAll(async () => {
     server = await serveApp();
-    chromium = await ChromiumFixture.launch(`http://localhost:${server.port}`);
+    chromium = await ChromiumFixture.launch(server.origin);
   });
 
   afterAll(async () => {
@@ -29,13 +27,12 @@ describe('tabs of one browser', () => {
 
   afterEach(async () => {
     await chromium.closeTabs();
-    await until(() => server.open === 0);
     expect(chromium.pageErrors.splice(0)).toEqual([]);
   });
 
   /** Opens tabs concurrently and returns them by name. */
   async function open(...names: readonly string[]): Promise<Map<string, Page>> {
-    meeting = new Meeting(server);
+    meeting = new Meeting();
     const tabs = await Promise.all(names.map(() => chromium.open()));
     const opened = names.map((name, at) => [name, tabs[at] as Page] as const);
     await Promise.all(opened.map(([name, tab]) => meeting.enter(name, tab)));
@@ -57,12 +54,6 @@ describe('tabs of one browser', () => {
     return tabs.get(name) as Page;
   }
 
-  /** Waits until a surviving tab has the only socket and only the survivors' cursors remain. */
-  async function untilMoved(): Promise<void> {
-    await until(() => server.open === 1 && server.guard.counts.leaders === 1);
-    await until(() => String(server.names(meeting.room)) === String(meeting.names));
-  }
-
   async function crash(tab: Page): Promise<void> {
     const crashed = new Promise((resolve) => tab.once('crash', resolve));
     const session = await tab.context().newCDPSession(tab);
@@ -70,61 +61,53 @@ describe('tabs of one browser', () => {
     await crashed;
   }
 
-  it('B5, Y1, Y2, Y3: twelve tabs opened together share one socket, the text and all cursors', async () => {
+  it('B5, Y2, Y3: twelve tabs opened together share the text and all cursors', async () => {
     const tabs = await open(...Array.from({ length: 12 }, (_, at) => `t${at}`));
     await writeAll('crowd');
-    expect(meeting.admitted).toEqual([1]);
-    expect(meeting.visits).toHaveLength(1);
-    const names = String(meeting.names);
-    await until(() => String(server.names(meeting.room)) === names);
-    for (const tab of tabs.values()) {
-      await tab.waitForFunction((all) => String(page.names) === all, names, WITHIN);
-      expect(await tab.evaluate(() => page.text)).toBe(meeting.text);
-    }
+    await meeting.shareCursors();
+    const texts = await Promise.all([...tabs.values()].map((tab) => tab.evaluate(() => page.text)));
+    expect(new Set(texts).size).toBe(1);
   });
 
-  it('Y1, Y2, Y3: closing the leader moves the socket without losing edits or cursors', async () => {
+  it('Y2, Y3: closing the leader loses no edits or cursors', async () => {
     const leader = await loseLeader(await open('one', 'two', 'three'));
     await leader.evaluate(() => page.write('<last>'));
     await leader.close({ runBeforeUnload: true });
     await writeAll('after');
     await meeting.share(['<last>']);
-    await untilMoved();
+    await meeting.shareCursors();
   });
 
-  it('B8, Y1, Y2, Y3: a leader crash moves the socket without losing edits or cursors', async () => {
+  it('B8, Y2, Y3: a leader crash loses no edits or cursors', async () => {
     await crash(await loseLeader(await open('one', 'two', 'three')));
     await writeAll('after');
-    await untilMoved();
+    await meeting.shareCursors();
   });
 
-  it('Y9, Y10: a leader that disconnects hands over the socket and catches up on reconnect', async () => {
+  it('Y9: a leader that disconnects catches up on reconnect', async () => {
     const leader = await loseLeader(await open('one', 'two', 'three'));
     await leader.evaluate(() => page.disconnect());
     await leader.evaluate(() => page.write('<offline>'));
     await writeAll('online');
-    await untilMoved();
+    await meeting.shareCursors();
     const pieces = ['<offline>', ...meeting.names.map((name) => `<online-${name}>`)];
-    expect(meeting.text).not.toContain('<offline>');
+    for (const editor of meeting.editors.values())
+      expect(await editor.evaluate(() => page.text, null)).not.toContain('<offline>');
     expect(await leader.evaluate(() => `${page.status} ${page.text}`)).toBe(
       'disconnected <offline>',
     );
     await leader.evaluate(() => page.connect());
     meeting.editors.set('back', leader);
     await meeting.share(pieces);
-    expect(server.open).toBe(1);
   });
 
-  it('Y6: a lone tab reconnects immediately after a reload', async () => {
-    const tab = (await open('one')).get('one') as Page;
+  it('Y2: a tab that reloads gets the text from another tab', async () => {
+    const tab = (await open('one', 'two')).get('one') as Page;
     await writeAll('kept');
     await tab.reload();
     await chromium.untilLoaded(tab);
-    const begun = Date.now();
     await meeting.enter('one', tab);
-    await meeting.share(['<kept-one>']);
-    // Well below the 10 s for which the gate remembers a crashed leader.
-    expect(Date.now() - begun).toBeLessThan(5_000);
+    await meeting.share(['<kept-one>', '<kept-two>']);
   });
 
   it('Y8: an edit made while the page unloads reaches other tabs', async () => {
@@ -136,7 +119,7 @@ describe('tabs of one browser', () => {
     await meeting.share(['<bye>']);
   });
 
-  it('B2, Y1: starting a download does not affect the connection', async () => {
+  it('B2, Y2: starting a download affects neither leadership nor syncing', async () => {
     const tabs = await open('one', 'two');
     const leader = await meeting.leader();
     const logs = () =>
@@ -152,11 +135,10 @@ describe('tabs of one browser', () => {
     await writeAll('then');
     expect(await meeting.leader()).toBe(leader);
     expect(await logs()).toEqual(before);
-    expect(meeting.visits.map(({ closeCode }) => closeCode)).toEqual([0]);
   });
 
-  it('B4, Y1, Y2: a duplicated tab is a separate member, and both can edit', async () => {
-    meeting = new Meeting(server);
+  it('B4, Y2: a duplicated tab is a separate member, and both can edit', async () => {
+    meeting = new Meeting();
     const tab = await chromium.open();
     await meeting.enter('one', tab, { isKeyed: true });
     // A popup inherits a copy of sessionStorage, just like a duplicated tab.
@@ -170,10 +152,9 @@ describe('tabs of one browser', () => {
     await writeAll('both');
     expect(await copy.evaluate(() => page.memberCount)).toBe(2);
     expect(await copy.evaluate(() => page.id)).not.toBe(await tab.evaluate(() => page.id));
-    expect(meeting.admitted).toEqual([1]);
   });
 
-  it('B5, Y1, Y2: a worker can open the document and hold the socket as leader', async () => {
+  it('B5, Y2: a worker can open the document and lead', async () => {
     const tab = (await open('tab')).get('tab') as Page;
     const host = await chromium.open();
     const starting = host.waitForEvent('worker');
@@ -188,11 +169,10 @@ describe('tabs of one browser', () => {
     await meeting.enter('late', await chromium.open());
     await writeAll('after');
     await meeting.share(['<last>']);
-    expect(meeting.admitted).toEqual([1, 1]);
   });
 
-  it('E13, Y1, Y2: a worker keeps leadership and the socket while its non-candidate page hangs', async () => {
-    meeting = new Meeting(server);
+  it('E13, Y2: a worker keeps leadership while its non-candidate page hangs', async () => {
+    meeting = new Meeting();
     const [host, tab] = [await chromium.open(), await chromium.open()];
     const starting = host.waitForEvent('worker');
     await host.evaluate(() => void new Worker('/main.js'));
@@ -206,14 +186,13 @@ describe('tabs of one browser', () => {
     expect(await hanging).toBe(false);
     await meeting.share(['<tab>', '<page>']);
     expect(await meeting.leader()).toBe('worker');
-    expect(meeting.admitted).toEqual([1]);
   });
 
-  it('B9, Y1, Y2: tabs share one socket in an insecure context without Web Locks', async () => {
-    meeting = new Meeting(server);
+  it('B9, Y2: tabs share a document in an insecure context without Web Locks', async () => {
+    meeting = new Meeting();
     const tabs = new Map<string, Page>();
     for (const name of ['one', 'two']) {
-      const tab = await chromium.open(`http://insecure.test:${server.port}`);
+      const tab = await chromium.open(server.insecureOrigin);
       tabs.set(name, tab);
       expect(await tab.evaluate(() => isSecureContext)).toBe(false);
       await meeting.enter(name, tab);
@@ -222,11 +201,10 @@ describe('tabs of one browser', () => {
     await writeAll('both');
     await (await loseLeader(tabs)).close({ runBeforeUnload: true });
     await writeAll('alone');
-    expect(meeting.admitted).toEqual([1, 1]);
   });
 
-  it('B5, Y8: fifty joins and leaves leak nothing in the pages or on the server', async () => {
-    meeting = new Meeting(server);
+  it('B5, Y8: fifty joins and leaves leak nothing', async () => {
+    meeting = new Meeting();
     const tabs = [await chromium.open(), await chromium.open()];
     for (const tab of tabs) await tab.evaluate(() => page.countPlatform());
     const counts = () => Promise.all(tabs.map((tab) => tab.evaluate(() => baseline.counts())));
@@ -240,16 +218,14 @@ describe('tabs of one browser', () => {
     };
     const before = await counts();
     const during = await round('0');
-    // Make sure that every counter measures something.
+    // Make sure that every counter measures something, except that a provider opens no socket.
     for (const what of Object.keys(before[0] ?? {})) {
       expect(
         during.some((counted, at) => (counted[what] ?? 0) > (before[at]?.[what] ?? 0)),
         what,
-      ).toBe(true);
+      ).toBe(what !== 'sockets');
     }
     for (let at = 1; at < 25; at += 1) await round(`${at}`);
     await eventually(counts, before, 'what the pages have');
-    await until(() => server.open === 0);
-    expect(server.guard.counts).toMatchObject({ leaders: 0, guests: 0 });
   });
 });

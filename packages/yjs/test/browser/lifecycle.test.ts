@@ -4,8 +4,7 @@ import {
   launchChromium,
   type Tab,
 } from '../../../../test-support/browsers/lifecycle-chromium.ts';
-import { CLOSE } from '../../src/common/gate-protocol.ts';
-import { NO_STATUS, type RealServer, until } from '../real-server.ts';
+import type { Site } from '../../../../test-support/site.ts';
 import type { TestPage } from './app/main.ts';
 import { eventually, Meeting } from './meeting.ts';
 import { AWAY, serveApp } from './serve-app.ts';
@@ -13,7 +12,7 @@ import { AWAY, serveApp } from './serve-app.ts';
 declare const page: TestPage;
 
 describe('suspended tabs', { timeout: 150_000 }, () => {
-  let server: RealServer;
+  let server: Site;
   let browser: Chromium;
   let meeting: Meeting<Tab>;
 
@@ -29,13 +28,12 @@ describe('suspended tabs', { timeout: 150_000 }, () => {
 
   afterEach(async () => {
     await browser.closeTabs();
-    await until(() => server.open === 0);
     expect(browser.pageErrors.splice(0)).toEqual([]);
   });
 
   /** Opens three synced tabs in one window. The first is the leader and is hidden. */
   async function openThree(): Promise<readonly [one: Tab, two: Tab]> {
-    meeting = new Meeting(server);
+    meeting = new Meeting();
     const one = await enter('one');
     await meeting.leader();
     const two = await enter('two', one);
@@ -48,13 +46,13 @@ describe('suspended tabs', { timeout: 150_000 }, () => {
   }
 
   async function enter(name: string, beside?: Tab): Promise<Tab> {
-    const tab = await browser.open(`http://127.0.0.1:${server.port}`, beside);
+    const tab = await browser.open(server.origin, beside);
     await tab.until(() => 'page' in globalThis);
     await meeting.enter(name, tab);
     return tab;
   }
 
-  /** Writes in the remaining tabs, and waits for a new leader to upload the edits. */
+  /** Writes in the remaining tabs, and waits until they have a new leader and each other's edits. */
   async function untilFailover(...pieces: readonly string[]): Promise<string> {
     const others = ['two', 'three'];
     for (const name of others) await meeting.write(name, `<${name}>`);
@@ -65,9 +63,7 @@ describe('suspended tabs', { timeout: 150_000 }, () => {
     return successor;
   }
 
-  /**
-   * Asserts that the old leader is a fenced follower, and that only its successor has connected.
-   */
+  /** Asserts that the old leader is a fenced follower. */
   async function expectDeposed(
     one: Tab,
     successor: string,
@@ -76,40 +72,27 @@ describe('suspended tabs', { timeout: 150_000 }, () => {
     expect(await one.page.evaluate(() => page.writeAsLeader())).toBe('stale 1');
     expect(await meeting.leader()).toBe(successor);
     await meeting.share(['<one>', '<two>', '<three>', ...pieces]);
-    await expectCalm('one', successor);
+    await expectToSync('one', successor);
     expect(await one.page.evaluate(() => page.log)).toContain('end 1 false');
   }
 
-  /**
-   * Edits in both directions for longer than the reconnect delay, and asserts that nothing
-   * reconnects.
-   */
-  async function expectCalm(former: string, successor: string): Promise<void> {
-    const endMs = performance.now() + RECONNECT_MS;
-    for (let round = 0; performance.now() < endMs; round += 1) {
-      const pieces = [former, successor].map((name) => `<${name}-calm-${round}>`);
-      await meeting.write(former, pieces[0] ?? '');
-      await meeting.write(successor, pieces[1] ?? '');
-      await meeting.share(pieces);
-    }
-    expect(meeting.admitted).toEqual([1, 1]);
-    expect(meeting.visits).toHaveLength(2);
-    expect(server.open).toBe(1);
+  /** Asserts that edits travel in both directions. */
+  async function expectToSync(...names: readonly string[]): Promise<void> {
+    for (const name of names) await meeting.write(name, `<${name}-again>`);
+    await meeting.share(names.map((name) => `<${name}-again>`));
   }
 
-  it('B2, B5, X2, Y1, Y2: a frozen leader is replaced and resumes as a follower', async () => {
+  it('B2, B5, X2, Y2: a frozen leader is replaced and resumes as a follower', async () => {
     const [one] = await openThree();
     await meeting.write('one', '<one-last>');
     await one.freeze();
     const successor = await untilFailover('<one-last>');
-    // The tab closed its own socket in the freeze event.
-    expect(meeting.visits.map(({ closeCode }) => closeCode)).toEqual([NO_STATUS, 0]);
     await one.thaw();
     await expectDeposed(one, successor, '<one-last>');
   });
 
-  it('B2, B5, Y1, Y2: a new tab takes over from a frozen lone leader and gets its text', async () => {
-    meeting = new Meeting(server);
+  it('B2, B5, Y2: a new tab takes over from a frozen lone leader and gets its text once it resumes', async () => {
+    meeting = new Meeting();
     const one = await enter('one');
     await meeting.leader();
     await meeting.write('one', '<one>');
@@ -118,51 +101,48 @@ describe('suspended tabs', { timeout: 150_000 }, () => {
     await enter('late', one);
     expect(await meeting.leader(['late'])).toBe('late');
     await meeting.write('late', '<late>');
-    await meeting.share(['<one>', '<late>'], ['late']);
+    await meeting.share(['<late>'], ['late']);
     await one.thaw();
     expect(await meeting.leader()).toBe('late');
-    await expectCalm('one', 'late');
+    await expectToSync('one', 'late');
     await meeting.share(['<one>', '<late>']);
   });
 
-  it('B7, X2, Y2, Y6: a hung leader is replaced and fenced, and its last edit survives', async () => {
+  it('B7, X2, Y2: a hung leader is replaced and fenced, and its last edit survives', async () => {
     const [one] = await openThree();
     const hanging = one.page.evaluate(() => page.hang(15_000, '<one-last>'));
     // Keep a "tab closed" rejection from masking an earlier failure.
     hanging.catch(() => undefined);
     const successor = await untilFailover();
-    expect(meeting.visits.map(({ closeCode }) => closeCode)).toEqual([CLOSE.fenced, 0]);
     expect(await hanging).toBe(false);
     await expectDeposed(one, successor, '<one-last>');
   });
 
-  it('B2, B5, Y1, Y2: leaders and followers resync after returning from the back/forward cache', async () => {
+  it('B2, B5, Y2: leaders and followers resync after returning from the back/forward cache', async () => {
     const [one] = await openThree();
-    await one.page.goto(`http://127.0.0.1:${server.port}${AWAY}`);
+    await one.page.goto(server.origin + AWAY);
     const successor = await untilFailover();
-    expect(meeting.visits.map(({ closeCode }) => closeCode)).toEqual([NO_STATUS, 0]);
     await one.page.goBack();
     await eventually(() => one.page.evaluate(() => page.restored), 1, 'comes out of the cache');
     await expectDeposed(one, successor);
     // Repeat as a follower.
-    await one.page.goto(`http://127.0.0.1:${server.port}${AWAY}`);
+    await one.page.goto(server.origin + AWAY);
     await meeting.write(successor, '<successor-alone>');
     await one.page.goBack();
     await eventually(() => one.page.evaluate(() => page.restored), 2, 'comes out of the cache');
     await meeting.share(['<successor-alone>']);
     expect(await meeting.leader()).toBe(successor);
-    expect(meeting.visits).toHaveLength(2);
   });
 });
 
 describe('hidden tabs throttled to one timer per minute', { timeout: 150_000 }, () => {
-  let server: RealServer;
+  let server: Site;
   let browser: Chromium;
   let meeting: Meeting<Tab>;
 
   beforeAll(async () => {
     server = await serveApp();
-    meeting = new Meeting(server);
+    meeting = new Meeting();
     browser = await launchChromium();
   });
 
@@ -171,10 +151,10 @@ describe('hidden tabs throttled to one timer per minute', { timeout: 150_000 }, 
     await server?.close();
   });
 
-  it('B3, Y1, Y2: edits propagate promptly, even after the leader is killed', async () => {
+  it('B3, Y2: edits propagate promptly, even after the leader is killed', async () => {
     let cover: Tab | undefined;
     for (const name of ['one', 'two', 'three']) {
-      cover = await browser.open(`http://127.0.0.1:${server.port}`, cover);
+      cover = await browser.open(server.origin, cover);
       await cover.until(() => 'page' in globalThis);
       await cover.tick();
       await meeting.enter(name, cover);
@@ -182,29 +162,20 @@ describe('hidden tabs throttled to one timer per minute', { timeout: 150_000 }, 
     }
     await cover?.hide();
     expect(await meeting.leader()).toBe('one');
-    expect(meeting.visits).toHaveLength(1);
-    // The leader's open socket exempts it from intensive throttling.
-    for (const name of ['two', 'three']) await meeting.at(name).untilThrottled();
+    for (const name of meeting.names) await meeting.at(name).untilThrottled();
     for (const name of meeting.names) await writeInTime(name, `<${name}>`);
     await meeting.lose('one').kill();
     for (const name of meeting.names) await writeInTime(name, `<${name}-after>`);
-    expect(meeting.admitted).toEqual([1, 1]);
     expect(browser.pageErrors).toEqual([]);
   });
 
   async function writeInTime(name: string, piece: string): Promise<void> {
     const beganMs = performance.now();
     await meeting.write(name, piece);
-    await until(() => meeting.text.includes(piece));
-    expect(performance.now() - beganMs).toBeLessThan(AT_SERVER_MS);
     await meeting.share([piece]);
     expect(performance.now() - beganMs).toBeLessThan(EVERYWHERE_MS);
   }
 });
 
-/** Long enough for the first few reconnect attempts. */
-const RECONNECT_MS = 1_000;
 /** Far below the one-minute throttle. An idle machine needs tens of milliseconds. */
-const AT_SERVER_MS = 2_000;
-/** Includes the server's confirmation. */
 const EVERYWHERE_MS = 5_000;

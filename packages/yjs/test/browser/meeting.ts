@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
-import type { RealServer, Visit } from '../real-server.ts';
 import type { Entry, TestPage } from './app/main.ts';
 
 declare const page: TestPage;
@@ -15,14 +14,9 @@ export interface Editor {
 
 /** The editors of one document, by name. */
 export class Meeting<Place extends Editor> {
-  /** Unique, so that server state cannot leak between tests. */
+  /** Unique, so that state cannot leak between tests. */
   readonly room = `room-${++meetings}`;
   readonly editors = new Map<string, Place>();
-  readonly #server: RealServer;
-
-  constructor(server: RealServer) {
-    this.#server = server;
-  }
 
   async enter(name: string, place: Place, how: Omit<Entry, 'name' | 'room'> = {}): Promise<void> {
     const entry = { ...how, name, room: this.room };
@@ -47,17 +41,23 @@ export class Meeting<Place extends Editor> {
     await this.at(name).evaluate((piece: string) => page.write(piece), text);
   }
 
-  /** Waits until each editor has each piece exactly once, confirmed by the server. */
+  /** Waits until each editor is synced and has each piece exactly once. */
   async share(pieces: readonly string[], names = this.names): Promise<void> {
     const countHere = (expected: readonly string[]) => {
       const counts = expected.map((piece) => page.text.split(piece).length - 1);
-      return { isSaved: page.isSaved, counts: counts.join() };
+      return { isSynced: page.isSynced, counts: counts.join() };
     };
-    const whole = { isSaved: true, counts: pieces.map(() => 1).join() };
+    const whole = { isSynced: true, counts: pieces.map(() => 1).join() };
     for (const name of names) {
       await eventually(() => this.at(name).evaluate(countHere, pieces), whole, name);
     }
-    for (const piece of pieces) expect(this.text.split(piece)).toHaveLength(2);
+  }
+
+  /** Waits until each editor has the cursors of all editors, and no others. */
+  async shareCursors(): Promise<void> {
+    for (const name of this.names) {
+      await eventually(() => this.at(name).evaluate(() => page.names, null), this.names, name);
+    }
   }
 
   /** Waits until the editors agree on a leader among them, and returns its name. */
@@ -75,26 +75,6 @@ export class Meeting<Place extends Editor> {
 
   get names(): string[] {
     return [...this.editors.keys()].sort();
-  }
-
-  /** The server's copy of the text. */
-  get text(): string {
-    return this.#server.text(this.room);
-  }
-
-  get visits(): Visit[] {
-    return this.#server.visits(this.room);
-  }
-
-  /**
-   * The number of active leader connections after each admission. Epochs increase, but may skip a
-   * value reserved by a successor that never took over.
-   */
-  get admitted(): number[] {
-    const admitted = this.visits.filter(({ isAdmitted }) => isAdmitted);
-    const epochs = admitted.map(({ epoch }) => epoch);
-    expect(epochs).toEqual([...new Set(epochs)].sort((one, other) => one - other));
-    return admitted.map(({ activeConnections }) => activeConnections);
   }
 }
 

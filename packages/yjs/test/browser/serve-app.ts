@@ -1,14 +1,12 @@
-import { bundleApp } from '../../../../test-support/site.ts';
-import { type RealServer, serve } from '../real-server.ts';
+import { openSite, type Site } from '../../../../test-support/site.ts';
 
-/** Serves the test app and a y-websocket server from the same origin. */
-export async function serveApp(): Promise<RealServer> {
-  const app = await bundleApp(new URL('app/main.ts', import.meta.url), {
+/** Serves the test app. */
+export function serveApp(): Promise<Site> {
+  return openSite(new URL('app/main.ts', import.meta.url), {
     esbuild: { format: 'iife' },
     html: (path) => (path === AWAY ? '<!doctype html><title>Away</title>' : PAGE),
     headers: { [FILE]: { 'content-disposition': 'attachment; filename="file"' } },
   });
-  return serve(app);
 }
 
 /** A page without the test app. */

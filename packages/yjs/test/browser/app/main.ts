@@ -46,8 +46,7 @@ class TestPage {
   async enter({ name, room, isKeyed = false, candidate = true }: Entry): Promise<void> {
     const id = isKeyed ? await tabKey() : name;
     const node = await join({ cluster: room, id, candidate });
-    const url = location.origin.replace('http', 'ws');
-    const provider = doyenProvider(this.doc, { node, room, url });
+    const provider = doyenProvider(this.doc, { node, room });
     provider.awareness.setLocalStateField('name', name);
     provider.on('fault', ({ code }) => this.faults.push(code));
     this.#opened = { node, provider };
@@ -116,9 +115,8 @@ class TestPage {
     return this.#opened?.node.members.length ?? 0;
   }
 
-  get isSaved(): boolean {
-    const { provider } = this.#opened ?? {};
-    return provider?.synced === true && provider.unsynced === 0;
+  get isSynced(): boolean {
+    return this.#opened?.provider.synced ?? false;
   }
 
   get status(): string {
