@@ -12,7 +12,6 @@ export * from './access/room-id.ts';
 export * from './access/within.ts';
 export { base64url } from './base/bytes.ts';
 export { MAX_TIMER_MS } from './base/clock.ts';
-export { isPlausibleEpoch } from './base/epoch.ts';
 export { SERVER_ID } from './base/member.ts';
 export { type Deferred, withResolvers } from './base/promise.ts';
 export { RateLimiter } from './base/rate-limiter.ts';
@@ -55,10 +54,8 @@ export { openAsRoom, whenCopiesLoaded } from './features/replicated/open-as-room
 export { instancePrefixOf } from './features/replicated/protocol/users.ts';
 export { shortHash } from './features/replicated/value/hash.ts';
 export { handOverService } from './features/service/hand-over.ts';
-export { adviseHandover, runOnLeader } from './node/advise.ts';
 export { MAX_MESSAGE_BYTES } from './node/channel.ts';
 export { FaultWarnings } from './node/fault-warnings.ts';
-export type { Advisor, Proposal } from './node/feature.ts';
 export { watchPage } from './platform/page-lifecycle.ts';
 export { isBrowser } from './platform/runtime.ts';
 export { Alarm } from './platform/worker-timer.ts';

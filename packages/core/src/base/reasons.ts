@@ -78,7 +78,6 @@ export type Failure = { readonly code: FailureCode; readonly message: string };
  * Why a leader wants to hand over automatically:
  * - `service-failed`: a service's factory fails here.
  * - `service-missing`: this node has stopped providing a service that others still provide.
- * - `provider-disconnected`: its Yjs provider is disconnected or refused, so edits cannot reach the server.
  * - `outdated-version`: another member has migrated a replicated state to a newer version.
  * - `work-failed`: its `lead()` work keeps failing.
  * - `work-missing`: it has no pending `lead()` call, and another member has one.
@@ -90,7 +89,6 @@ export type Failure = { readonly code: FailureCode; readonly message: string };
 export type HandoverReason =
   | 'service-failed'
   | 'service-missing'
-  | 'provider-disconnected'
   | 'outdated-version'
   | 'work-failed'
   | 'work-missing'

@@ -16,7 +16,7 @@ export class Features {
   readonly #clock: Clock;
   readonly #fault: ReportFault;
   readonly #reported = new WeakSet<Feature>();
-  /** Replaced instead of modified, because a hook may add or remove a feature. */
+  /** Replaced instead of modified, because a hook may add a feature. */
   #all: readonly Feature[] = [];
 
   constructor(clock: Clock, fault: ReportFault) {
@@ -28,11 +28,6 @@ export class Features {
     this.#all = [...this.#all, feature];
     this.onChange?.();
     return feature;
-  }
-
-  remove(feature: Feature): void {
-    this.#all = this.#all.filter((each) => each !== feature);
-    this.onChange?.();
   }
 
   /** The feature that owns a reserved channel, if it has been added. */

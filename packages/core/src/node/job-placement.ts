@@ -167,13 +167,13 @@ export class JobPlacement implements Feature {
     // A leader that has no job is preempted without a handover, which would overlap with canceled work (J3).
     const finishing = this.#status.hasJob
       ? undefined
-      : [...this.#leads].find((lead) => lead.isJob && lead.drained)?.drained;
+      : [...this.#leads].find((lead) => lead.drained)?.drained;
     if (finishing) void finishing.then(() => this.#publish({}));
     else this.#engine.setJobStatus(this.#status);
   }
 
   get #job(): Lead[] {
-    return [...this.#leads].filter((lead) => lead.isJob && !lead.ending.aborted);
+    return [...this.#leads].filter((lead) => !lead.ending.aborted);
   }
 
   /** The other members that want the job, starting with those on which it has failed least. */

@@ -37,8 +37,6 @@ export interface LeadOptions {
 export interface LeadContext extends Required<Omit<LeadOptions, 'signal'>> {
   readonly work: Work;
   readonly engine: Engine;
-  /** `false` for the work of another package, which has its own say in where leadership goes. */
-  readonly isJob: boolean;
   readonly fault: ReportFault;
   /** Work does not start until this returns `undefined`. */
   readiness(): Promise<unknown> | undefined;
@@ -78,10 +76,6 @@ export class Lead {
   /** Resolves when the call has finished, with the error to throw, if any. */
   get done(): Promise<Rejection | null> {
     return this.#done.promise;
-  }
-
-  get isJob(): boolean {
-    return this.#context.isJob;
   }
 
   /** Aborts when the caller cancels or the node ends. The last run may still be finishing. */

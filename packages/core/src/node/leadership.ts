@@ -185,12 +185,7 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
    *   }
    * });
    */
-  lead(work: Work, options: LeadOptions = {}): Promise<void> {
-    return this.run(work, options, { isJob: true });
-  }
-
-  /** @internal Like `lead()`. Work that is not a job does not attract or hold leadership. */
-  async run(work: Work, options: LeadOptions, { isJob }: { isJob: boolean }): Promise<void> {
+  async lead(work: Work, options: LeadOptions = {}): Promise<void> {
     checkValue('work', work, FUNCTION, 'lead()');
     checkOptions(LEAD_RULES, options, 'lead()');
     const { signal, drainMs = DRAIN_MS, fences = [] } = options;
@@ -202,7 +197,6 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
       fences,
       engine,
       fault,
-      isJob,
       readiness: () => this.#canceledWork ?? features.recovery() ?? tenure.confirmation(),
       overran: (epoch) => {
         this.dispatchEvent(new ReportEvent({ type: 'overrun', epoch }));
@@ -210,14 +204,14 @@ export class Leadership extends TypedEventTarget<LeadershipEventMap> {
       },
       // A late rejection from an earlier term must not end the current one.
       fenced: (epoch, highestEpoch) => this.#holds(epoch) && engine.fenced(highestEpoch),
-      failed: (ranMs) => isJob && this.#placement.onFailure(ranMs),
+      failed: (ranMs) => this.#placement.onFailure(ranMs),
       changed: () => {
         this.#begin();
         this.#reviewStuckWork();
       },
     });
     this.#leads.add(lead);
-    if (isJob) watchForStaleWork(origin.cluster, lead.ending);
+    watchForStaleWork(origin.cluster, lead.ending);
     const review = (): void => {
       this.#placement.onLeadsChange();
       this.#node.reviewHandover();

@@ -137,7 +137,7 @@ describe.each(ENGINES)('the handover policy over the %s engine', (engine) => {
   it('A3a: a problem that no handover can solve does not slow down the others', async () => {
     const sim = await start({ preferVisible: { afterMs: 1000 } });
     for (const id of sim.ids) {
-      const propose = () => ({ reason: 'provider-disconnected', targets: [] }) as const;
+      const propose = () => ({ reason: 'service-missing', targets: [] }) as const;
       sim.node(id).features.add({ propose });
     }
     for (let turn = 0; turn < 10; turn++) {

@@ -182,7 +182,6 @@ class Registry implements Feature {
 const OUTAGES: readonly HandoverReason[] = [
   'service-failed',
   'service-missing',
-  'provider-disconnected',
   'work-failed',
   'work-missing',
 ];
