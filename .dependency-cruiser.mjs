@@ -131,10 +131,7 @@ const rules = [
     node: ['hub/', 'cluster/'],
   }),
 
-  ...folders('yjs', '^packages/yjs/src/', ['common/'], {
-    socket: [],
-    peers: [],
-  }),
+  ...folders('yjs', '^packages/yjs/src/', [], { provider: [], socket: [] }),
 ];
 
 export default {

@@ -7,7 +7,7 @@ import { titles } from './title.ts';
 
 describe.each([
   ['FaultCode', 'core/src/base/fault.ts', [], NODE_FAULTS],
-  ['ProviderFaultCode', 'yjs/src/common/fault.ts', [], PROVIDER_FAULTS],
+  ['ProviderFaultCode', 'yjs/src/provider/fault.ts', [], PROVIDER_FAULTS],
   ['ClientErrorCode', 'signaling/src/client/events.ts', ERROR_CODES, SIGNALING_ERRORS],
 ] as const)('%s', (type, source, inherited, outcomes) => {
   test('every code either recovers or fails visibly', () => {

@@ -1,7 +1,7 @@
 // A temporary fault has a temporary effect. Each code names its outcome, and the test that shows it.
 import type { FaultCode } from '../../packages/core/src/base/fault.ts';
 import type { ClientErrorCode } from '../../packages/signaling/src/client/events.ts';
-import type { ProviderFaultCode } from '../../packages/yjs/src/common/fault.ts';
+import type { ProviderFaultCode } from '../../packages/yjs/src/provider/fault.ts';
 
 /** There is no third kind: nothing may look healthy and stay idle after the cause has gone. */
 export interface Outcome {

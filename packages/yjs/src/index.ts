@@ -3,9 +3,14 @@
  *
  * @packageDocumentation
  */
-export type { ProviderFault, ProviderFaultCode } from './common/fault.ts';
-export type { ProviderOptions } from './common/options.ts';
-export { type DoyenProvider, doyenProvider, type ProviderEvents, type Status } from './provider.ts';
+export type { ProviderFault, ProviderFaultCode } from './provider/fault.ts';
+export type { ProviderOptions } from './provider/options.ts';
+export {
+  type DoyenProvider,
+  doyenProvider,
+  type ProviderEvents,
+  type Status,
+} from './provider/provider.ts';
 export {
   type NodeSocketOptions,
   sharedSocket,

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import * as Y from 'yjs';
 import { type Encoded, fromHex, samples } from '../../../test-support/formats/samples.ts';
-import { digestOf } from '../src/peers/digest.ts';
-import { decodeMessage } from '../src/peers/message.ts';
+import { digestOf } from '../src/provider/digest.ts';
+import { decodeMessage } from '../src/provider/message.ts';
 
 test.each(samples<Encoded>('0.1/yjs'))('reads $message.type from 0.1', ({ bytes, message }) => {
   expect(decodeMessage(bytes)).toEqual({ session: 258, message });

@@ -2,7 +2,7 @@ import * as decoding from 'lib0/decoding';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { encodeAwarenessUpdate } from 'y-protocols/awareness';
 import * as Y from 'yjs';
-import { decodeMessage, encodeMessage, type RoomMessage } from '../src/peers/message.ts';
+import { decodeMessage, encodeMessage, type RoomMessage } from '../src/provider/message.ts';
 import { ProviderCluster, type Tab } from './provider-cluster.ts';
 
 const VALID: readonly RoomMessage[] = [

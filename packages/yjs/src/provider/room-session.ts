@@ -2,10 +2,10 @@ import { DoyenError, type DoyenNode } from '@doyen/core';
 import { Alarm } from '@doyen/core/internal';
 import type { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
-import type { ProviderFault } from './common/fault.ts';
-import { Presence, TICK_MS } from './peers/presence.ts';
-import { Replica } from './peers/replica.ts';
-import { Room, type RoomListener } from './peers/room.ts';
+import type { ProviderFault } from './fault.ts';
+import { Presence, TICK_MS } from './presence.ts';
+import { Replica } from './replica.ts';
+import { Room, type RoomListener } from './room.ts';
 
 export interface RoomSessionContext {
   readonly node: DoyenNode;

@@ -6,7 +6,7 @@ import {
   outdatedTimeout,
   removeAwarenessStates,
 } from 'y-protocols/awareness';
-import type { ProviderFault } from '../common/fault.ts';
+import type { ProviderFault } from './fault.ts';
 import type { RoomMessage } from './message.ts';
 import type { Participant, Room } from './room.ts';
 

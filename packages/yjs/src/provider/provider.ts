@@ -3,8 +3,8 @@ import { checkValue, FaultWarnings, hasMethods, type Rule } from '@doyen/core/in
 import { ObservableV2 } from 'lib0/observable';
 import { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
-import type { ProviderFault } from './common/fault.ts';
-import { checkProviderOptions, type ProviderOptions } from './common/options.ts';
+import type { ProviderFault } from './fault.ts';
+import { checkProviderOptions, type ProviderOptions } from './options.ts';
 import { hasEnded, RoomSession } from './room-session.ts';
 
 /** The connection status, with the same values as in y-websocket. */

@@ -1,9 +1,9 @@
 import * as Y from 'yjs';
-import type { ProviderFault } from '../common/fault.ts';
-import { hasIntegrated, hasReached, readUpdate } from '../common/update.ts';
 import { digestOf } from './digest.ts';
+import type { ProviderFault } from './fault.ts';
 import type { RoomMessage } from './message.ts';
 import type { Participant, Room } from './room.ts';
+import { hasIntegrated, hasReached, readUpdate } from './update.ts';
 
 export interface ReplicaContext {
   readonly doc: Y.Doc;

@@ -1,6 +1,6 @@
 import type { Channel, DoyenNode, Member } from '@doyen/core';
 import { uint32 } from 'lib0/random';
-import type { ProviderFault } from '../common/fault.ts';
+import type { ProviderFault } from './fault.ts';
 import { decodeMessage, encodeMessage, type RoomMessage } from './message.ts';
 
 /** A remote member whose provider is connected to the room. */
