@@ -118,6 +118,20 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
       expect(heard('one')).toEqual(['two: 3']);
     });
 
+    it.each(['closes', 'navigates away'])(
+      'B2d: a tab that %s can still send from its own listeners, and then leaves',
+      async (how) => {
+        // The tab that was opened last is in front.
+        const { three } = await cluster.openThree();
+        await three.evaluate(() => page.sendWhileUnloading());
+        cluster.lose('three');
+        await (how === 'closes' ? three.close() : three.navigate(`${site.origin}/`));
+        const heard = () => cluster.log('one').map(({ event }) => event);
+        await cluster.until(() => heard().includes('leave three'));
+        expect(heard().slice(-3).toSorted()).toEqual(['leave three', 'three: 1', 'three: 2']);
+      },
+    );
+
     it(`B2: a leader that navigates away is replaced, and going back ${isCached ? 'restores it as a follower' : 'reloads it (browser-specific)'}`, async () => {
       const { one, epoch } = await cluster.openThree();
       await one.evaluate(() => void Object.assign(globalThis, { isOld: true }));

@@ -149,8 +149,15 @@ function wallMs(): number {
   return performance.timeOrigin + performance.now();
 }
 
+/** Sends a byte from each of the events that an unload fires. The listeners come after the node's. */
+function sendWhileUnloading(): void {
+  addEventListener('pagehide', () => send(1));
+  document.addEventListener('visibilitychange', () => document.hidden && send(2));
+}
+
 const page = {
   enter,
+  sendWhileUnloading,
   hang,
   hangInEachTerm,
   send,
