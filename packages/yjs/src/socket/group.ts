@@ -48,7 +48,13 @@ export class Group implements Postbox {
     node.channel(CHANNEL).addEventListener('gap', ({ from }) => this.#onGap(from.id), { signal });
     // The node has stepped down by then. A page that no longer runs could not close its connection later.
     const closeConnections = () => host.close(node.id, { type: 'close', ...DROPPED });
-    watchPage({ hide: closeConnections, freeze: closeConnections }, signal);
+    const hide = (isCached: boolean): void => {
+      closeConnections();
+      // A closing tab can still run timers. If its socket then closed, y-websocket would tell the other tabs,
+      // over its own BroadcastChannel, that every cursor is gone (Y36).
+      if (!isCached) for (const attachment of [...this.#attachments]) attachment.end();
+    };
+    watchPage({ hide, freeze: closeConnections }, signal);
     this.#onLeaderChange(node);
   }
 

@@ -68,7 +68,7 @@ function start(group: Group, node: DoyenNode): void {
     ({ state, error }) => {
       if (state !== 'left' && state !== 'failed') return;
       const reason = error?.code === 'storage-cleared' ? error.code : 'node-ended';
-      // A node also leaves when its page unloads. No timer runs then, so the provider sees nothing.
+      // A node also leaves when its page unloads. The group then ends its sockets first, without an event.
       setTimeout(() => group.end(reason, error));
     },
     { signal: group.lifetime.signal },
