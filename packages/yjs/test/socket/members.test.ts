@@ -94,15 +94,24 @@ describe('with a node', () => {
   });
 
   it('Y38: a socket becomes a plain one when its node leaves', async () => {
-    vi.stubGlobal('WebSocket', class extends EventTarget {});
+    const plain = vi.fn(
+      class {
+        close = vi.fn();
+      },
+    );
+    vi.stubGlobal('WebSocket', plain);
     const node = await join({ cluster: 'left', transport: memory() });
     const Shared = sharedSocket('y-websocket', { node });
-    const plain = vi.spyOn(globalThis, 'WebSocket');
     new Shared('ws://server/doc');
+    await vi.waitFor(() => expect(plain).toHaveBeenCalledOnce(), 5000);
     await node.leave();
-    await vi.waitFor(() => expect(plain).toHaveBeenCalledOnce());
+    await vi.waitFor(() => expect(plain).toHaveBeenCalledTimes(2));
     new Shared('ws://server/doc');
-    expect(plain).toHaveBeenCalledTimes(2);
+    expect(plain.mock.instances.map(({ close }) => close.mock.calls.length > 0)).toEqual([
+      true,
+      false,
+      false,
+    ]);
     expect(warn.mock.calls).toEqual([['%s', expect.stringContaining('its node has left')]]);
   });
 });

@@ -8,12 +8,14 @@ import { type ComponentProps, createElement, StrictMode } from 'react';
 import { flushSync } from 'react-dom';
 import { createRoot } from 'react-dom/client';
 import { IndexeddbPersistence } from 'y-indexeddb';
+import { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
-import { doyenProvider } from '../../../src/index.ts';
+import { sharedSocket } from '../../../src/index.ts';
 
 /** Defined by the guide's snippet. */
 declare const providerFactory: ComponentProps<typeof CollaborationPlugin>['providerFactory'];
 
+const userId = 'ann';
 const yjsDocMap = new Map<string, Y.Doc>();
 const root = createRoot(document.body.appendChild(document.createElement('div')));
 
@@ -24,7 +26,7 @@ export const app = {
    */
   async mount(id: string): Promise<void> {
     const provider = providerFactory(id, yjsDocMap);
-    await untilStorageHasAnswered(id);
+    await untilStorageHasAnswered(`${userId}/${id}`);
     const editor = createElement(
       LexicalComposer,
       { initialConfig: { namespace: 'test', editorState: null, onError: reportError } },
@@ -57,4 +59,11 @@ async function untilStorageHasAnswered(name: string): Promise<void> {
 }
 
 // The imports of the guide's snippet.
-Object.assign(globalThis, { doyenProvider, IndexeddbPersistence, Y, app });
+Object.assign(globalThis, {
+  sharedSocket,
+  WebsocketProvider,
+  IndexeddbPersistence,
+  Y,
+  userId,
+  app,
+});

@@ -162,7 +162,8 @@ const warnings: string[] = [];
 console.warn = (...parts: unknown[]) => warnings.push(parts.join(' '));
 
 export const app = {
-  sharedSocket,
+  // The imports of the guide's first snippet.
+  ...{ Y, WebsocketProvider, sharedSocket },
   warnings,
   /** By room. */
   editors: {} as Record<string, Editor>,

@@ -136,11 +136,16 @@ export class Office {
     for (const writer of this.#writers) {
       const { room, name: viewer } = writer.entry;
       const present = [...this.#writers].filter(({ entry }) => entry.room === room);
-      const cursors = async () =>
-        (await writer.view()).cursors.filter((name) => name !== mayLinger);
+      const isChecked = (name: string) => name !== mayLinger;
+      const cursors = async () => (await writer.view()).cursors.filter(isChecked);
       await expect
         .poll(cursors, { ...SOON, message: `the cursors that ${viewer} sees in ${room}` })
-        .toEqual(present.map(({ entry }) => entry.name).sort());
+        .toEqual(
+          present
+            .map(({ entry }) => entry.name)
+            .filter(isChecked)
+            .sort(),
+        );
     }
   }
 

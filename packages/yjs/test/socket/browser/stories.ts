@@ -225,23 +225,28 @@ function describeDepartures(start: () => Promise<Office>, isShared: boolean): vo
   });
 
   it.each([
-    ['first', 'pagehide'],
-    ['first', 'visibilitychange'],
-    ['second', 'pagehide'],
-    ['second', 'visibilitychange'],
-  ] as const)('B2d: the %s tab saves an edit in %s', async (name, type) => {
-    const office = await start();
-    const writers = { first: await office.open('first'), second: await office.open('second') };
-    const writer = writers[name];
-    await writer.tab.show();
-    await writer.tab.evaluate(
-      ({ room, type }) => addEventListener(type, () => app.at(room).write('z')),
-      { room: writer.entry.room, type },
-    );
-    writer.expectEdit('z');
-    await office.forget(writer).close();
-    await office.settle();
-  });
+    ['first', 'visible', 'pagehide'],
+    ['first', 'visible', 'visibilitychange'],
+    ['second', 'visible', 'pagehide'],
+    ['second', 'visible', 'visibilitychange'],
+    ['second', 'hidden', 'pagehide'],
+  ] as const)(
+    'B2d: the %s tab closes while %s, and saves an edit in %s',
+    async (name, state, type) => {
+      const office = await start();
+      const writers = { first: await office.open('first'), second: await office.open('second') };
+      const writer = writers[name];
+      await writer.tab.show();
+      await writer.tab.evaluate(
+        ({ room, type }) => addEventListener(type, () => app.at(room).write('z')),
+        { room: writer.entry.room, type },
+      );
+      if (state === 'hidden') await writer.tab.hide();
+      writer.expectEdit('z');
+      await office.forget(writer).close();
+      await office.settle();
+    },
+  );
 
   it("Y37: a closing tab's edit arrives, although the first tab hangs for longer than a takeover", async () => {
     const office = await start();
