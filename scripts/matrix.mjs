@@ -2,8 +2,9 @@
 import { SUITES } from './suites.mjs';
 
 // As root, the benchmarks include `connect`, which creates network namespaces.
-const jobs = SUITES.map(({ name, needsRoot = false }) => ({
+const jobs = SUITES.map(({ name, needsRoot = false, minNode }) => ({
   name,
+  node: String(minNode ?? '20.19'),
   isPrivileged: needsRoot || name === 'bench',
 }));
 console.log(JSON.stringify(jobs));

@@ -16,6 +16,7 @@ import { findMissing } from './program.mjs';
  * @property {boolean} [isDefault] Runs without `--all`, provided that its programs are installed.
  * @property {import('./program.mjs').Program[]} [programs]
  * @property {boolean} [needsRoot]
+ * @property {number} [minNode] The oldest major version of Node that it runs on. On an older one, `--all` omits it.
  * @property {string[]} [include] The files of a Vitest project.
  * @property {string[]} [script] A package script and its arguments, for any other suite.
  */
@@ -120,7 +121,7 @@ export const PROJECTS = [
   {
     name: 'browser',
     description: 'the remaining Chromium tests: storage, WebRTC, rooms, Yjs and React',
-    seconds: 620,
+    seconds: 700,
     workers: 2,
     isRealTime: true,
     programs: [chromium],
@@ -137,6 +138,15 @@ export const PROJECTS = [
       'packages/core/test/service/browser/tabs.test.ts',
       'packages/core/test/tabs/browser/contract.test.ts',
     ],
+  },
+  {
+    name: 'hocuspocus-4',
+    description: 'the shared Yjs socket with Hocuspocus 4, in Chromium',
+    seconds: 170,
+    isRealTime: true,
+    programs: [chromium],
+    minNode: 22,
+    include: ['packages/yjs/test/socket/browser/hocuspocus-4*.test.ts'],
   },
   {
     name: 'cross-browser',
@@ -352,7 +362,7 @@ export const SUITES = [
 
 /**
  * Decides which suites run. A suite with unmet requirements is `blocked`, which is a failure, if it was requested
- * by name or with `all`. Otherwise it is `omitted`.
+ * by name or with `all`. Otherwise it is `omitted`, as is one that needs a newer Node unless it was named.
  *
  * @param {Suite[]} suites
  * @param {{ all?: boolean, names?: string[] }} selection
@@ -376,7 +386,7 @@ export async function plan(suites, { all = false, names = [] }) {
     const reason = unmetRequirements(suite, missing).join(' ');
     if (!selected.includes(suite)) omitted.push({ name, reason: description });
     else if (!reason) runnable.push(suite);
-    else if (isExplicit) blocked.push({ name, reason });
+    else if (names.includes(name) || (all && !isNodeTooOld(suite))) blocked.push({ name, reason });
     else omitted.push({ name, reason });
   }
   return { runnable, blocked, omitted };
@@ -387,11 +397,14 @@ export function programsOf(suites) {
   return [...new Set(suites.flatMap(({ programs = [] }) => programs))];
 }
 
-function unmetRequirements({ programs = [], needsRoot }, missing) {
+const isNodeTooOld = ({ minNode = 0 }) => Number.parseInt(process.versions.node, 10) < minNode;
+
+function unmetRequirements({ programs = [], needsRoot, minNode }, missing) {
   const advice = programs
     .filter((program) => missing.includes(program))
     .map((program) => program.advice);
   if (needsRoot && !canCreateNamespaces)
     advice.push('Run it as root on Linux: it creates network namespaces.');
+  if (isNodeTooOld({ minNode })) advice.push(`Run it on Node ${minNode} or later.`);
   return advice;
 }

@@ -44,7 +44,7 @@ jobs:
       matrix:
         include: ${{ fromJSON(needs.plan.outputs.suites) }}
     container:
-      image: node:20.19-bookworm
+      image: node:${{ matrix.node }}-bookworm
       # Browsers need an init process and shared memory. Only network namespaces need privileges.
       options: --init --shm-size=2g ${{ matrix.isPrivileged && '--privileged' || '' }}
     steps:

@@ -25,7 +25,7 @@ function fullRun(
   { canInstall = true, first = 'echo 12 passed, 0 failed', lastLines = 1 } = {},
 ) {
   stub('npm', first);
-  stub('newer-npm', `[ "$*" = 'test -- unit isolated io' ] || exit 2\n${script}`);
+  stub('newer-npm', `[ "$*" = 'test -- unit isolated io hocuspocus-4' ] || exit 2\n${script}`);
   const install = `while [ "$1" != --prefix ]; do shift; done
     mkdir -p "$2/bin" && cp '${folder}/newer-npm' "$2/bin/npm"`;
   stub('micromamba', canInstall ? install : 'exit 1');

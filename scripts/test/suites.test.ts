@@ -57,6 +57,13 @@ describe('suite selection', () => {
     });
   });
 
+  test('a suite that needs a newer Node fails only if it is named', async () => {
+    const future = [{ ...fast, minNode: 999 }];
+    const verdict = [{ name: 'fast', reason: 'Run it on Node 999 or later.' }];
+    expect(await plan(future, { all: true })).toMatchObject({ blocked: [], omitted: verdict });
+    expect(await plan(future, { names: ['fast'] })).toMatchObject({ blocked: verdict });
+  });
+
   test('rejects an unknown name and lists the valid ones', async () => {
     await expect(plan(suites, { names: ['fats'] })).rejects.toThrow(/"fats".*fast, slow, external/);
   });
