@@ -1,5 +1,5 @@
 /**
- * Syncs Yjs documents across tabs and devices.
+ * Shares a Yjs provider's connection among tabs, or syncs a document between members without a server.
  *
  * @packageDocumentation
  */
