@@ -231,6 +231,9 @@ importers:
       '@doyen/yjs':
         specifier: workspace:*
         version: link:../packages/yjs
+      '@hocuspocus/provider':
+        specifier: 4.8.0
+        version: 4.8.0(y-protocols@1.0.7(yjs@13.6.33))(yjs@13.6.33)
       '@lexical/yjs':
         specifier: 0.53.0
         version: 0.53.0(typescript@6.0.3)(yjs@13.6.33)
@@ -285,6 +288,9 @@ importers:
       y-indexeddb:
         specifier: 9.0.12
         version: 9.0.12(yjs@13.6.33)
+      y-websocket:
+        specifier: 3.1.0
+        version: 3.1.0(yjs@13.6.33)
       yjs:
         specifier: 13.6.33
         version: 13.6.33

@@ -12,7 +12,7 @@ declare const app: typeof pageApp;
 
 export const EVENTUALLY = { timeout: 30_000, interval: 50 };
 /** Far below the 15 s after which a provider repeats its cursor, and the 30 s after which others drop it. */
-export const SOON = { timeout: 8000, interval: 50 };
+const SOON = { timeout: 8000, interval: 50 };
 
 /** One document in one tab. */
 export class Writer {
@@ -182,7 +182,7 @@ export function setUpOffices(kind: ServerKind, throttleAfterS = 600) {
   };
 }
 
-export const servePages = () =>
+const servePages = () =>
   bundleApp(new URL('app.ts', import.meta.url), {
     esbuild: { format: 'iife' },
     html: (path) =>
