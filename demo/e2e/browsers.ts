@@ -37,15 +37,18 @@ export class Browsers {
     return new EditorTab(page).opened();
   }
 
-  /** Opens three tabs in each of two browsers. The leader is in the first browser. */
+  /**
+   * Opens three tabs in each of two browsers. The leader is in the first browser. The second uses
+   * another name for the host, as a phone on the same network would.
+   */
   async openPair(): Promise<Pair> {
     const [near, far] = await Promise.all([this.launch(), this.launch()]);
     const oldest = await this.open(near);
-    const openMany = (context: BrowserContext, count: number) =>
-      Promise.all(Array.from({ length: count }, () => this.open(context)));
+    const openMany = (context: BrowserContext, count: number, url: string) =>
+      Promise.all(Array.from({ length: count }, () => this.open(context, url)));
     const [rest, second] = await Promise.all([
-      openMany(near, TABS_EACH - 1),
-      openMany(far, TABS_EACH),
+      openMany(near, TABS_EACH - 1, this.url),
+      openMany(far, TABS_EACH, this.url.replace('localhost', '127.0.0.1')),
     ]);
     const first = [oldest, ...rest];
     const tabs = [...first, ...second];

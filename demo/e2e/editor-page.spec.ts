@@ -32,7 +32,7 @@ test('the editor works on the dev server', async ({ browsers, room }) => {
   await agree([first, second]);
   await first.type('abc');
   await expect.poll(() => second.text()).toBe('abc');
-  await expect.poll(() => second.sockets()).toBe('1: 1 leader, 0 guests');
+  await expect.poll(() => second.sockets()).toBe('1');
   await browsers.close();
   await demo.close();
 });

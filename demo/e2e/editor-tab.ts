@@ -27,12 +27,28 @@ export class EditorTab extends Tab {
     );
   }
 
-  /** Whether this replica is synced and the server has acknowledged all of its edits. */
-  isSaved(): Promise<boolean> {
-    return this.page.evaluate(() => {
-      const { provider } = globalThis.doyenText ?? {};
-      return provider?.synced === true && provider.unsynced === 0;
+  isSynced(): Promise<boolean> {
+    return this.page.evaluate(() => globalThis.doyenText?.provider.synced ?? false);
+  }
+
+  /** Records the provider's `status` events from now on. The result returns the distinct ones. */
+  async watchStatuses(): Promise<() => Promise<string[]>> {
+    const seen = await this.page.evaluateHandle(() => {
+      const statuses = new Set<string>();
+      globalThis.doyenText?.provider.on('status', ({ status }) => statuses.add(status));
+      return statuses;
     });
+    return () => seen.evaluate((statuses) => [...statuses]);
+  }
+
+  /** Blocks the page's main thread. The result unblocks it. */
+  async hang(): Promise<() => Promise<unknown>> {
+    const devtools = await this.page.context().newCDPSession(this.page);
+    await devtools.send('Debugger.enable');
+    const paused = new Promise((resolve) => devtools.once('Debugger.paused', resolve));
+    await devtools.send('Debugger.pause');
+    await paused;
+    return () => devtools.send('Debugger.disable');
   }
 
   /** Returns the label that other tabs show on this tab's cursor. */
@@ -42,10 +58,9 @@ export class EditorTab extends Tab {
     );
   }
 
-  /** Returns the server's socket counts as displayed on the page. */
-  async sockets(): Promise<string> {
-    const count = await this.page.locator('#sockets').textContent();
-    return `${count}: ${await this.page.locator('#socket-kinds').textContent()}`;
+  /** Returns the server's socket count as displayed on the page. */
+  sockets(): Promise<string | null> {
+    return this.page.locator('#sockets').textContent();
   }
 
   /** Returns the labels of the remote cursors. */

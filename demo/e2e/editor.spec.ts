@@ -1,3 +1,4 @@
+import { docs } from '@y/websocket-server/utils';
 import { expectAccessible } from './accessibility.ts';
 import { expect, splitEditors, test } from './browsers.ts';
 import type { EditorTab } from './editor-tab.ts';
@@ -6,49 +7,47 @@ import { agree } from './tabs.ts';
 /** Each tab types distinct letters, so a duplicated edit is detectable. */
 const LETTERS = ['abcdefgh', 'ijklmnop', 'qrstuvwx', 'ABCDEFGH', 'IJKLMNOP', 'QRSTUVWX'];
 
-test('Y1, Y2: six tabs in two browsers edit one document over one socket', async ({
+test('Y39: six tabs in two browsers edit one document over one socket', async ({
   browsers,
   demo,
   room,
 }) => {
   const { tabs } = await browsers.openPair();
-  await expectOneSocket(tabs, () => demo.sync.counts(room));
+  await expectOneSocket(tabs, () => demo.sync.sockets(room));
   for (const [at, tab] of tabs.entries()) {
     await tab.type(String(at));
-    await expectLetters(tabs, '012345'.slice(0, at + 1));
+    await expectLetters(tabs, room, '012345'.slice(0, at + 1));
   }
-  await Promise.all(tabs.map((tab, at) => tab.type(LETTERS[at] ?? '')));
-  await expectLetters(tabs, `012345${LETTERS.join('')}`);
-  await expectOneSocket(tabs, () => demo.sync.counts(room));
+  await expectLetters(tabs, room, `012345${await typeInAll(tabs)}`);
+  await expectOneSocket(tabs, () => demo.sync.sockets(room));
 });
 
-test('Y1, Y2, Y3, M7: closing the leader’s tab removes its cursor, moves the socket, and loses no edits', async ({
+test('Y31, Y36, M7: closing the leader’s tab removes its cursor, moves the socket, and loses no edits', async ({
   browsers,
   demo,
   room,
 }) => {
   const { tabs } = await browsers.openPair();
+  await expectOneSocket(tabs, () => demo.sync.sockets(room));
   const { epoch } = await agree(tabs);
   const { leader, others } = await splitEditors(tabs);
+  const expectStillConnected = await watchStatuses(others);
   const name = await leader.name();
   await leader.type('XYZ');
   for (const tab of others) await expect.poll(() => tab.cursors()).toEqual([name]);
   await leader.type('0');
   const closed = leader.page.close();
-  await Promise.all(others.map((tab, at) => tab.type(LETTERS[at] ?? '')));
+  const letters = await typeInAll(others);
   await closed;
 
   expect((await agree(others)).epoch).toBeGreaterThan(epoch);
-  await expectOneSocket(others, () => demo.sync.counts(room));
-  await expectLetters(others, `XYZ0${LETTERS.slice(0, others.length).join('')}`);
-  const names = await Promise.all(others.map((tab) => tab.name()));
-  for (const [at, tab] of others.entries()) {
-    const seen = names.filter((_, other) => other !== at);
-    await expect.poll(async () => (await tab.cursors()).sort()).toEqual(seen.sort());
-  }
+  await expectOneSocket(others, () => demo.sync.sockets(room));
+  await expectLetters(others, room, `XYZ0${letters}`);
+  await expectAllCursors(others);
+  await expectStillConnected();
 });
 
-test('Y1, Y2, M5: closing the leader’s browser moves the socket and loses no edits', async ({
+test('Y31, M5: closing the leader’s browser moves the socket and loses no edits', async ({
   browsers,
   demo,
   room,
@@ -58,20 +57,63 @@ test('Y1, Y2, M5: closing the leader’s browser moves the socket and loses no e
   const { leader } = await splitEditors(tabs);
   expect(first).toContain(leader);
   await leader.type('XYZ');
-  await expectLetters(tabs, 'XYZ');
+  await expectLetters(tabs, room, 'XYZ');
+  const expectStillConnected = await watchStatuses(second);
   const closed = leader.page.context().browser()?.close();
-  await Promise.all(second.map((tab, at) => tab.type(LETTERS[at] ?? '')));
+  const letters = await typeInAll(second);
   await closed;
 
-  // The members of that browser stay on the list for 20 s.
-  for (const tab of second) {
-    await expect.poll(async () => (await tab.leadership()).epoch).toBeGreaterThan(epoch);
-  }
-  await expectOneSocket(second, () => demo.sync.counts(room));
-  await expectLetters(second, `XYZ${LETTERS.slice(0, second.length).join('')}`);
+  await expectFailover(second, epoch);
+  await expectOneSocket(second, () => demo.sync.sockets(room));
+  await expectLetters(second, room, `XYZ${letters}`);
+  await expectStillConnected();
 });
 
-test('Y2, Y4: tabs report a server outage, keep syncing, and upload their edits afterward', async ({
+test('Y31, M5: a crash of the leader moves the socket and loses no edits', async ({
+  browsers,
+  demo,
+  room,
+}) => {
+  const { tabs } = await browsers.openPair();
+  const { epoch } = await agree(tabs);
+  const { leader, others } = await splitEditors(tabs);
+  await leader.type('XYZ');
+  await expectLetters(tabs, room, 'XYZ');
+  const expectStillConnected = await watchStatuses(others);
+  await leader.crashRenderer();
+  const letters = await typeInAll(others);
+
+  await expectFailover(others, epoch);
+  await expectOneSocket(others, () => demo.sync.sockets(room));
+  await expectLetters(others, room, `XYZ${letters}`);
+  await expectStillConnected();
+});
+
+test('Y31, Y36: a hung leader is replaced without losing edits, and catches up when it resumes', async ({
+  browsers,
+  demo,
+  room,
+}) => {
+  const { tabs } = await browsers.openPair();
+  const { epoch } = await agree(tabs);
+  const { leader, others } = await splitEditors(tabs);
+  await leader.type('XYZ');
+  await expectLetters(tabs, room, 'XYZ');
+  const expectStillConnected = await watchStatuses(tabs);
+  const resume = await leader.hang();
+  const letters = await typeInAll(others);
+
+  await expectFailover(others, epoch);
+  await expectLetters(others, room, `XYZ${letters}`);
+  await resume();
+  await leader.type('0');
+  await expectLetters(tabs, room, `XYZ0${letters}`);
+  await expectOneSocket(tabs, () => demo.sync.sockets(room));
+  await expectAllCursors(tabs);
+  await expectStillConnected();
+});
+
+test('tabs report a server outage, and upload their edits afterward', async ({
   browsers,
   demo,
   room,
@@ -80,63 +122,109 @@ test('Y2, Y4: tabs report a server outage, keep syncing, and upload their edits 
   const context = await browsers.launch();
   const tabs = [await browsers.open(context), await browsers.open(context)];
   await agree(tabs);
-  await expectOneSocket(tabs, () => demo.sync.counts(room));
+  await expectOneSocket(tabs, () => demo.sync.sockets(room));
   demo.sync.stop();
-  const [first, second] = tabs as [EditorTab, EditorTab];
-  await first.type('abc');
-  await expectSameText(tabs, (text) => text === 'abc');
   for (const { page } of tabs) {
     await expect(page.locator('#hint')).toContainText('The server is not responding');
     await expect(page.locator('#sockets')).toHaveText('?');
     await expect(page.locator('#role')).toHaveText('offline');
+    await expect(page.locator('#synced')).toHaveText('not synced');
   }
-  await expect(first.page.locator('#unsynced')).toHaveText('3');
-  expect(await second.isSaved()).toBe(false);
+  const letters = await typeInAll(tabs);
 
   demo.sync.start();
-  await expectOneSocket(tabs, () => demo.sync.counts(room));
-  await expectLetters(tabs, 'abc');
-  await expect(first.page.locator('#unsynced')).toHaveText('0');
+  await expectOneSocket(tabs, () => demo.sync.sockets(room));
+  await expectLetters(tabs, room, letters);
   for (const tab of tabs) await tab.page.close();
-  await expectLetters([await browsers.open(context)], 'abc');
+  await expectLetters([await browsers.open(context)], room, letters);
 });
 
-test('Y7: browsers that cannot reach each other sync through the server and show two sockets', async ({
+test('browsers that cannot reach each other sync through the server and show two sockets', async ({
   browsers,
   demo,
   room,
 }) => {
-  const far = await browsers.launch();
-  await far.addInitScript(() => Reflect.deleteProperty(globalThis, 'RTCPeerConnection'));
+  const context = await browsers.launch();
+  await context.addInitScript(() => Reflect.deleteProperty(globalThis, 'RTCPeerConnection'));
   const near = await browsers.open(await browsers.launch());
-  await expectOneSocket([near], () => demo.sync.counts(room));
-  const guest = await browsers.open(far);
-  await expect(guest.page.locator('#problem')).toContainText('WebRTC is turned off');
-  for (const tab of [near, guest]) {
-    await expect.poll(() => tab.sockets()).toBe('2: 1 leader, 1 guest');
-    await expect(tab.page.locator('#hint')).toContainText('as guests');
+  await expectOneSocket([near], () => demo.sync.sockets(room));
+  const far = await browsers.open(context);
+  await expect(far.page.locator('#problem')).toContainText('WebRTC is turned off');
+  for (const tab of [near, far]) {
+    await expect.poll(() => tab.sockets()).toBe('2');
+    await expect(tab.page.locator('#hint')).toContainText('cannot reach each other');
   }
-  await expect(guest.page.locator('#complaints')).toContainText('fenced');
   await near.type('abc');
-  await guest.type('def');
-  await expectLetters([near, guest], 'abcdef');
-  await expectAccessible(guest.page);
+  await far.type('def');
+  await expectLetters([near, far], room, 'abcdef');
+  await expectAccessible(far.page);
 });
 
-/** Checks both the server's count and the count on every page. */
-async function expectOneSocket(
-  tabs: readonly EditorTab[],
-  counts: () => { readonly sockets: number },
-): Promise<void> {
-  await expect.poll(counts).toMatchObject({ sockets: 1, leaders: 1, guests: 0 });
-  for (const tab of tabs) await expect.poll(() => tab.sockets()).toBe('1: 1 leader, 0 guests');
+test('Y38: a tab whose node has left keeps syncing on a socket of its own', async ({
+  browsers,
+  demo,
+  room,
+}) => {
+  browsers.expectedErrors = /uses a WebSocket of its own, because its node has left/;
+  const context = await browsers.launch();
+  const tabs = [await browsers.open(context), await browsers.open(context)];
+  await agree(tabs);
+  await expectOneSocket(tabs, () => demo.sync.sockets(room));
+  const { leader } = await splitEditors(tabs);
+  await leader.page.evaluate(() => globalThis.doyen?.leave());
+  await expect(leader.page.locator('#hint')).toContainText('a socket of its own');
+  await expectLetters(tabs, room, await typeInAll(tabs));
+  await expect.poll(() => demo.sync.sockets(room)).toBe(2);
+});
+
+/** Types in all tabs concurrently, and returns the letters. */
+async function typeInAll(tabs: readonly EditorTab[]): Promise<string> {
+  await Promise.all(tabs.map((tab, at) => tab.type(LETTERS[at] ?? '')));
+  return LETTERS.slice(0, tabs.length).join('');
 }
 
-/** Asserts that all replicas contain each letter exactly once and are saved on the server. */
-async function expectLetters(tabs: readonly EditorTab[], letters: string): Promise<void> {
-  const sorted = [...letters].sort().join('');
-  await expectSameText(tabs, (text) => [...text].sort().join('') === sorted);
-  for (const tab of tabs) await expect.poll(() => tab.isSaved()).toBe(true);
+/** The result asserts that each provider has only repeated `connected`, as it does in a failover. */
+async function watchStatuses(tabs: readonly EditorTab[]): Promise<() => Promise<void>> {
+  const watches = await Promise.all(tabs.map((tab) => tab.watchStatuses()));
+  return async () => {
+    for (const statuses of watches) expect(await statuses()).toEqual(['connected']);
+  };
+}
+
+/** `agree()` would also wait for unresponsive members to be removed, which takes 20 s. */
+async function expectFailover(tabs: readonly EditorTab[], epoch: number): Promise<void> {
+  for (const tab of tabs) {
+    await expect.poll(async () => (await tab.leadership()).epoch).toBeGreaterThan(epoch);
+  }
+}
+
+/** Asserts that each tab shows the cursor of every other tab exactly once. */
+async function expectAllCursors(tabs: readonly EditorTab[]): Promise<void> {
+  const names = await Promise.all(tabs.map((tab) => tab.name()));
+  for (const [at, tab] of tabs.entries()) {
+    const seen = names.filter((_, other) => other !== at);
+    await expect.poll(async () => (await tab.cursors()).sort()).toEqual(seen.sort());
+  }
+}
+
+/** Checks both the server's count and the count on every page. */
+async function expectOneSocket(tabs: readonly EditorTab[], count: () => number): Promise<void> {
+  // Otherwise, the count could be 1 only because the other tabs have yet to connect.
+  for (const tab of tabs) await expect.poll(() => tab.isSynced()).toBe(true);
+  await expect.poll(count).toBe(1);
+  for (const tab of tabs) await expect.poll(() => tab.sockets()).toBe('1');
+}
+
+/** Asserts that all replicas and the server's document contain each letter exactly once. */
+async function expectLetters(
+  tabs: readonly EditorTab[],
+  room: string,
+  letters: string,
+): Promise<void> {
+  const sort = (text: string) => [...text].sort().join('');
+  await expectSameText(tabs, (text) => sort(text) === sort(letters));
+  await expect.poll(() => sort(String(docs.get(room)?.getText('text')))).toBe(sort(letters));
+  for (const tab of tabs) await expect.poll(() => tab.isSynced()).toBe(true);
 }
 
 /** Checks both the replicas and the rendered text. */

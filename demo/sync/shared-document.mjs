@@ -1,4 +1,3 @@
-import { gate } from '@doyen/yjs/server';
 import { docs, getYDoc, setupWSConnection } from '@y/websocket-server/utils';
 import { encodeStateAsUpdate } from 'yjs';
 
@@ -8,19 +7,9 @@ export const MAX_DOCUMENT_BYTES = 4 * 1024 * 1024;
 /** y-websocket treats this close code as final and does not reconnect immediately. */
 const TOO_LARGE = 4413;
 
-/**
- * @typedef {object} SocketCounts
- * @property {number} sockets - Open or closing sockets.
- * @property {number} leaders - Leaders admitted by the gate.
- * @property {number} guests - Guests admitted by the gate.
- * @property {number} fenced - Total sockets rejected or closed in favor of a newer leader.
- */
-
-/** An in-memory document with its gate and sockets. */
+/** An in-memory document with its sockets. */
 export class SharedDocument {
   #name;
-  // A separate gate gives each document its own counts.
-  #guard = gate();
   /** @type {Set<import('ws').WebSocket>} */
   #sockets = new Set();
   #bytes = 0;
@@ -39,7 +28,6 @@ export class SharedDocument {
     this.#sockets.add(socket);
     socket.on('close', () => this.#sockets.delete(socket));
     if (this.#bytes > MAX_DOCUMENT_BYTES) return socket.close(TOO_LARGE, 'document too large');
-    if (!this.#guard.admit(socket, request)) return;
     setupWSConnection(/** @type {any} */ (socket), request, { docName: this.#name });
   }
 
@@ -47,10 +35,9 @@ export class SharedDocument {
     return this.#sockets.size === 0;
   }
 
-  /** @returns {SocketCounts} */
-  get counts() {
-    const { leaders, guests, fenced } = this.#guard.counts;
-    return { sockets: this.#sockets.size, leaders, guests, fenced };
+  /** The number of open or closing sockets. */
+  get sockets() {
+    return this.#sockets.size;
   }
 
   /** Closes every connection and discards the document. */

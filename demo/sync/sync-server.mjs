@@ -1,5 +1,4 @@
-// A y-websocket server behind a gate. `/sync/NAME` serves the document over WebSocket and its
-// socket counts over HTTP.
+// A y-websocket server. `/sync/NAME` serves the document over WebSocket and its socket count over HTTP.
 import { setPersistence } from '@y/websocket-server/utils';
 import { WebSocketServer } from 'ws';
 import { isOfThisSite, refuse } from '../upgrade.mjs';
@@ -34,7 +33,7 @@ export class SyncServer {
   }
 
   /**
-   * Responds with a document's socket counts.
+   * Responds with a document's socket count.
    * @param {import('node:http').IncomingMessage} request
    * @param {import('node:http').ServerResponse} response
    * @returns {boolean} whether the request was handled
@@ -44,16 +43,16 @@ export class SyncServer {
     if (name === undefined) return false;
     const headers = { 'content-type': 'application/json', 'cache-control': 'no-store' };
     response.writeHead(this.#isStarted ? 200 : 503, headers);
-    response.end(JSON.stringify(this.#isStarted ? this.counts(name) : null));
+    response.end(JSON.stringify(this.#isStarted ? { sockets: this.sockets(name) } : null));
     return true;
   }
 
   /**
+   * Returns the number of a document's open or closing sockets.
    * @param {string} name
-   * @returns {import('./shared-document.mjs').SocketCounts}
    */
-  counts(name) {
-    return this.#documents.get(name)?.counts ?? { sockets: 0, leaders: 0, guests: 0, fenced: 0 };
+  sockets(name) {
+    return this.#documents.get(name)?.sockets ?? 0;
   }
 
   start() {

@@ -28,19 +28,12 @@ afterEach(async () => {
 
 const host = (): string => `127.0.0.1:${(http.address() as AddressInfo).port}`;
 
-test('Y6: a newer leader fences the older one, and counts are per document', async () => {
-  const query = (epoch: number): string =>
-    `?doyen-cluster=c&doyen-epoch=${epoch}&doyen-holder=h${epoch}`;
-  const older = await open(`a${query(1)}`);
-  const closed = closeCode(older);
-  await open(`a${query(2)}`);
-  await open('b');
-  expect(await closed).toBe(4409);
-  await expect
-    .poll(() => sync.counts('a'))
-    .toEqual({ sockets: 1, leaders: 1, guests: 0, fenced: 1 });
-  const answer = await fetch(`http://${host()}/sync/b`);
-  expect(await answer.json()).toEqual({ sockets: 1, leaders: 0, guests: 0, fenced: 0 });
+test('counts sockets per document', async () => {
+  await Promise.all([open('a'), open('a'), open('b')]);
+  for (const [name, sockets] of Object.entries({ a: 2, b: 1, c: 0 })) {
+    const answer = await fetch(`http://${host()}/sync/${name}`);
+    expect(await answer.json()).toEqual({ sockets });
+  }
 });
 
 test('rejects cross-origin sockets and unknown paths', async () => {
@@ -60,18 +53,18 @@ test('an oversized document is closed permanently', async () => {
   }
   expect(await closed).toBe(4413);
   expect(await closeCode(await open('a'))).toBe(4413);
-  expect(sync.counts('b').sockets).toBe(0);
+  expect(sync.sockets('b')).toBe(0);
 });
 
 test('the oldest idle document is evicted to make room', async () => {
   for (let at = 0; at < DOCUMENTS; at += 1) await open(`d${at}`);
   await expect(open('more')).rejects.toThrow('503');
   const idle = await open('d3');
-  expect(sync.counts('d3').sockets).toBe(2);
+  expect(sync.sockets('d3')).toBe(2);
   for (const socket of [idle, ...(opened.get('d3') ?? [])]) socket.terminate();
-  await expect.poll(() => sync.counts('d3').sockets).toBe(0);
+  await expect.poll(() => sync.sockets('d3')).toBe(0);
   await open('more');
-  expect(sync.counts('more').sockets).toBe(1);
+  expect(sync.sockets('more')).toBe(1);
 });
 
 test('a stopped server closes its sockets and responds with 503', async () => {
@@ -82,7 +75,7 @@ test('a stopped server closes its sockets and responds with 503', async () => {
   await expect(open('a')).rejects.toThrow('503');
   sync.start();
   await open('a');
-  expect(sync.counts('a').sockets).toBe(1);
+  expect(sync.sockets('a')).toBe(1);
 });
 
 /** Sockets by document name. */

@@ -7,9 +7,12 @@ export interface EditorAddress {
   /** The document name: the URL fragment, or `demo` by default. */
   readonly room: string;
   readonly signaling: string;
-  /** The y-websocket server. */
+  /**
+   * The y-websocket server. Members share a socket only if their URLs match, so with a host name here,
+   * a phone on the LAN address could not share with a laptop on localhost.
+   */
   readonly sync: string;
-  /** The endpoint that reports the document's socket counts. */
+  /** The endpoint that reports the document's socket count. */
   readonly counts: string;
 }
 
@@ -19,7 +22,7 @@ export function readEditorAddress(url: URL): EditorAddress {
     cluster: `text of ${room}`,
     room,
     signaling: socketUrl(url, 'v1'),
-    sync: socketUrl(url, 'sync'),
+    sync: '/sync',
     counts: `${url.origin}/sync/${room}`,
   };
 }

@@ -12,10 +12,9 @@ import {
   roleOf,
   type Situation,
   situationOf,
-  socketsOf,
   tabsOf,
 } from './situation.ts';
-import { TextArea } from './text-area.ts';
+import { mountTextArea } from './text-area.ts';
 import { WriterList } from './writer-list.ts';
 
 /** Renders the editor page. */
@@ -23,7 +22,6 @@ export class EditorPage {
   readonly #writers = new WriterList(byId('writers'));
   readonly #faults = new FaultList(byId('complaints'));
   #replica: Replica | null = null;
-  #area: TextArea | null = null;
   #problem: string | null = null;
   readonly #drawing = new Drawing(() => this.#draw());
 
@@ -34,7 +32,7 @@ export class EditorPage {
 
   show(replica: Replica): void {
     this.#replica = replica;
-    this.#area = new TextArea(byId('text'), replica);
+    mountTextArea(byId('text'), replica);
     replica.addEventListener('change', () => this.#drawing.soon());
     this.#drawing.now();
   }
@@ -61,7 +59,6 @@ export class EditorPage {
     this.#writers.show(replica.node.members, situation.leader);
     this.#faults.show(replica.faults.all);
     setAttributes(byId('no-complaints'), { hidden: replica.faults.all.length > 0 });
-    if (hasEnded(situation)) this.#area?.close();
   }
 }
 
@@ -83,15 +80,13 @@ function drawState(situation: Situation, problem: string | null): void {
 }
 
 function drawServer(situation: Situation): void {
-  const { status, isSynced, unsynced, sockets, isUnanswered } = situation;
-  setText(byId('sockets'), sockets ? String(sockets.sockets) : '?');
-  setText(byId('socket-noun'), `socket${sockets?.sockets === 1 ? '' : 's'} for this document`);
-  setText(byId('socket-kinds'), socketsOf(situation));
+  const { status, isSynced, sockets, isUnanswered } = situation;
+  setText(byId('sockets'), String(sockets ?? '?'));
+  setText(byId('socket-noun'), `socket${sockets === 1 ? '' : 's'} for this document`);
   setText(
     byId('socket-source'),
     isUnanswered ? 'The server is not responding.' : 'Reported by the server every second.',
   );
   setText(byId('status'), status);
-  setText(byId('unsynced'), String(unsynced));
   setText(byId('synced'), isSynced ? 'synced' : 'not synced');
 }

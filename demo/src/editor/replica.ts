@@ -2,7 +2,8 @@ import { combine, type DoyenNode, join, type Transport } from '@doyen/core';
 import { browserKey } from '@doyen/core/tabs';
 import { broadcastChannel } from '@doyen/core/transport';
 import { webrtc } from '@doyen/webrtc';
-import { type DoyenProvider, doyenProvider } from '@doyen/yjs';
+import { sharedSocket } from '@doyen/yjs';
+import { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
 import { colorOf, nameOf } from '../name.ts';
 import type { EditorAddress } from './address.ts';
@@ -15,7 +16,7 @@ import { SocketCounter } from './socket-counter.ts';
  */
 export class Replica extends EventTarget {
   readonly node: DoyenNode;
-  readonly provider: DoyenProvider;
+  readonly provider: WebsocketProvider;
   readonly text: Y.Text;
   readonly faults = new FaultLog();
   readonly sockets: SocketCounter;
@@ -36,12 +37,12 @@ export class Replica extends EventTarget {
     this.node = node;
     const doc = new Y.Doc();
     this.text = doc.getText('text');
-    this.provider = doyenProvider(doc, {
-      node,
-      room: address.room,
-      url: address.sync,
-      // Browsers that cannot reach each other still sync through the server.
-      fallback: true,
+    // Nothing may be awaited between `join()` and this line. A leader shares only a URL that its own
+    // page has opened, so a member that asked in between would get a socket of its own.
+    this.provider = new WebsocketProvider(address.sync, address.room, doc, {
+      WebSocketPolyfill: sharedSocket('y-websocket', { node }),
+      // y-websocket's own BroadcastChannel would sync this browser's tabs even without the shared socket.
+      disableBc: true,
     });
     this.provider.awareness.setLocalStateField('user', userOf(node.id));
     this.sockets = new SocketCounter(address.counts, () => this.#changed());
@@ -73,9 +74,8 @@ export class Replica extends EventTarget {
     node.addEventListener('fault', ({ code, message }) => this.#logFault(code, message));
     node.leadership.addEventListener('change', moved);
     provider.on('status', moved);
-    provider.on('synced', changed);
-    provider.on('unsynced', changed);
-    provider.on('fault', ({ code, message }) => this.#logFault(code, message));
+    provider.on('sync', changed);
+    provider.on('closed', ({ code, reason }) => this.#logFault(`close code ${code}`, reason));
   }
 
   #logFault(code: string, message: string): void {

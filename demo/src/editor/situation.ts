@@ -1,6 +1,5 @@
 import { nameOf } from '../name.ts';
 import type { Replica } from './replica.ts';
-import type { SocketCounts } from './socket-counter.ts';
 
 /** A snapshot of the state that the page displays. */
 export interface Situation {
@@ -14,13 +13,13 @@ export interface Situation {
   readonly tabs: number;
   /** `null` if any tab has no browser key. */
   readonly browsers: number | null;
-  /** The status of the leader's connection to the server. */
+  /** The provider's status. It is `disconnected` only once the provider has stopped retrying. */
   readonly status: 'connecting' | 'connected' | 'disconnected';
   /** Whether this replica has caught up with the server. */
   readonly isSynced: boolean;
-  readonly unsynced: number;
-  readonly sockets: SocketCounts | null;
-  /** Whether the last request for socket counts failed. */
+  /** The server's count for this document. */
+  readonly sockets: number | null;
+  /** Whether the last request for that count failed. */
   readonly isUnanswered: boolean;
 }
 
@@ -35,10 +34,13 @@ export function situationOf(replica: Replica): Situation {
     epoch: node.leadership.epoch,
     tabs: node.members.length,
     browsers: replica.browsers,
-    status: provider.status,
+    status: provider.wsconnected
+      ? 'connected'
+      : provider.shouldConnect
+        ? 'connecting'
+        : 'disconnected',
     isSynced: provider.synced,
-    unsynced: provider.unsynced,
-    sockets: sockets.counts,
+    sockets: sockets.count,
     isUnanswered: sockets.isUnanswered,
   };
 }
@@ -72,19 +74,20 @@ export function roleOf(situation: Situation): string {
 
 /** What to try next, or what is wrong. */
 export function hintOf(situation: Situation): string {
-  if (hasEnded(situation)) return 'Edits can no longer sync. Reload the page.';
+  if (hasEnded(situation))
+    return 'It now uses a socket of its own. Reload the page to share one again.';
   const { status, isUnanswered, isLeaderQuiet, tabs, self, leader, sockets } = situation;
   if (status !== 'connected' && isUnanswered) {
-    return 'The server is not responding. Tabs keep syncing with each other and will upload their edits later.';
+    return 'The server is not responding. Keep this tab open, and it will upload its edits later.';
   }
   if (isLeaderQuiet) {
     return 'If it stays silent, another tab takes over within about 20 s.';
   }
   if (status === 'disconnected')
-    return 'The server closed the connection. The leader will retry later.';
+    return 'The server closed the connection permanently. Reload the page to try again.';
   if (status === 'connecting') return 'Connecting to the server…';
-  if (sockets && sockets.guests > 0) {
-    return 'Some tabs cannot reach each other, so they connect to the server separately as guests.';
+  if (sockets !== null && sockets > 1) {
+    return 'An earlier socket has not closed yet, or some tabs cannot reach each other and connect separately.';
   }
   if (tabs === 1)
     return 'Open more tabs, here and in another browser. The server will still have one socket.';
@@ -97,10 +100,4 @@ export function tabsOf({ tabs, browsers }: Situation): string {
   const count = tabs === 1 ? '1 tab' : `${tabs} tabs`;
   if (browsers === null) return count;
   return `${count} in ${browsers === 1 ? '1 browser' : `${browsers} browsers`}`;
-}
-
-export function socketsOf({ sockets }: Situation): string {
-  if (!sockets) return '';
-  const plural = (count: number, noun: string) => `${count} ${noun}${count === 1 ? '' : 's'}`;
-  return `${plural(sockets.leaders, 'leader')}, ${plural(sockets.guests, 'guest')}`;
 }
