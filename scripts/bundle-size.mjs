@@ -12,6 +12,7 @@ const SERVICE = { '@doyen/core/service': ['service'] };
 export const APPS = {
   shared: { '@doyen/core/shared': ['shared'] },
   'shared + inWorker': { '@doyen/core/shared': ['shared', 'inWorker'] },
+  sharedSocket: { '@doyen/yjs': ['sharedSocket'] },
   tabs: TABS,
   'tabs + service': { ...TABS, ...SERVICE },
   'tabs + replicated': { ...TABS, '@doyen/core/replicated': ['replicated'] },
