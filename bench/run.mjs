@@ -19,6 +19,7 @@ const PARTS = [
   'presence',
   'networks',
   'tabs',
+  'yjs',
   'takeover',
   'jobs',
   'calls',

@@ -37,14 +37,14 @@ export function use(from, names) {
   return `export { ${names.join(', ')} } from '${from}';`;
 }
 
-/** Returns the gzipped size. `hasLateParts` includes dynamic imports. */
-export async function gzipBytes(lines, options) {
-  const { outputFiles } = await bundle(lines, options);
+/** Returns the gzipped size, without dynamic imports. */
+export async function gzipBytes(lines) {
+  const { outputFiles } = await bundle(lines);
   return gzipSync(outputFiles[0].contents, { level: 9 }).length;
 }
 
-/** Bundles `lines`. Additional options are passed to esbuild. */
-export function bundle(lines, { external = [], hasLateParts = false, ...others } = {}) {
+/** Bundles `lines`. `hasLateParts` includes dynamic imports. */
+export function bundle(lines, { hasLateParts = false } = {}) {
   return build({
     stdin: { contents: lines.join('\n'), resolveDir: path.join(root, 'bench') },
     bundle: true,
@@ -54,11 +54,9 @@ export function bundle(lines, { external = [], hasLateParts = false, ...others }
     platform: 'browser',
     target: 'es2022',
     legalComments: 'none',
-    external,
     plugins: hasLateParts ? [] : [WITHOUT_LATE_PARTS],
     metafile: true,
     absWorkingDir: root,
-    ...others,
   });
 }
 

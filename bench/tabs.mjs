@@ -4,13 +4,10 @@
 import { printAims } from './tabs/aims.mjs';
 import { launchBrowser } from './tabs/browser.mjs';
 import { printBundles } from './tabs/bundles.mjs';
-import { printLoading } from './tabs/documents.mjs';
-import { printEdits } from './tabs/edits.mjs';
 import { printFailover } from './tabs/failover.mjs';
 import { printOpening } from './tabs/opening.mjs';
 import { printSharedWorker } from './tabs/shared-worker.mjs';
 import { openSite } from './tabs/site.mjs';
-import { printSockets } from './tabs/sockets.mjs';
 
 /** Needs extra runs, because Chromium's process startup time varies by a factor of two. */
 const OPENING_RUNS = 15;
@@ -25,9 +22,6 @@ export async function run({ isSmoke, isSmall }) {
     if (!isSmoke) await printSharedWorker({ site });
     const opening =
       isSmoke || isSmall ? null : await printOpening({ site, runs: OPENING_RUNS, count: 12 });
-    if (!isSmoke) await printSockets({ site, count: 10 });
-    await printLoading({ site, runs: isSmoke ? 1 : OPENING_RUNS, isSmoke });
-    await printEdits({ site, count: isSmoke ? 2 : 3, edits: isSmoke ? 3 : 60 });
     await printBundles();
     const all = [...failover, ...(opening ? [['tabs opened at once', opening]] : [])];
     printAims(new Map(all.map(timesOnly)));

@@ -1,11 +1,9 @@
+import { APPS, bundleSize } from '../../scripts/bundle-size.mjs';
 import { gzipBytes, use } from '../sizes.mjs';
 import { table } from '../statistics.mjs';
 import { versionOf } from './contenders.mjs';
-import { PROVIDERS } from './documents.mjs';
 
 const JOIN = use('@doyen/core/tabs', ['join']);
-const MESH = [use('@doyen/core', ['join']), use('@doyen/webrtc', ['webrtc'])];
-const SHARED = ['yjs', 'y-protocols/*', 'lib0/*'];
 
 /** Prints each library's bundle size. */
 export async function printBundles() {
@@ -26,25 +24,29 @@ export async function printBundles() {
       ]),
     ],
   );
-  await printProviders();
 }
 
-/** Whether an app passes `node` is decided at run time, so the provider always includes `join()` for tabs. */
-async function printProviders() {
-  const size = (lines) => gzipBytes(lines, { external: SHARED });
-  const added = async (label, app, provider = use('@doyen/yjs', ['doyenProvider'])) => {
-    const [without, total] = [app.length > 0 ? await size(app) : 0, await size([...app, provider])];
-    return [label, kilobytes(total - without), kilobytes(total)];
+/** Prints what `sharedSocket()` adds to the Vite build of an app that has yjs and a provider. */
+export async function printSocketSizes() {
+  const added = async (label, imports) => {
+    const app = { yjs: ['Doc'], ...imports };
+    const without = await bundleSize(app);
+    const total = await bundleSize({ ...app, '@doyen/yjs': ['sharedSocket'] });
+    return [label, ...[without, total, total - without].map(kilobytes)];
   };
-  console.log('\n### Yjs providers: the same, without yjs, y-protocols and lib0\n');
+  const yWebsocket = { 'y-websocket': ['WebsocketProvider'] };
+  console.log('\n### Bundle sizes: a Vite build with yjs, then gzip at level 9\n');
   table(
-    ['', 'the provider adds', 'total'],
+    ['', 'without `sharedSocket()`', 'with it', 'added'],
     [
-      await added(PROVIDERS['y-websocket'], [], use('y-websocket', ['WebsocketProvider'])),
-      await added('Doyen, without `node`', []),
-      await added('Doyen, with a `node` of tabs', [JOIN]),
-      await added('Doyen, with a `node` of a WebRTC mesh', MESH),
-      await added('Doyen, beside `joinRoom()`', [use('@doyen/room', ['joinRoom'])]),
+      await added(`y-websocket ${versionOf('y-websocket')}`, yWebsocket),
+      await added(`Hocuspocus ${versionOf('@hocuspocus/provider')}`, {
+        '@hocuspocus/provider': ['HocuspocusProvider', 'HocuspocusProviderWebsocket'],
+      }),
+      await added('y-websocket, in an app that has a WebRTC mesh', {
+        ...yWebsocket,
+        ...APPS['mesh + webrtc'],
+      }),
     ],
   );
 }

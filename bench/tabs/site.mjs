@@ -1,7 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { createServer } from 'node:http';
 import path from 'node:path';
-import { gate } from '@doyen/yjs/server';
 import { docs, setupWSConnection } from '@y/websocket-server/utils';
 import { build } from 'esbuild';
 import { WebSocketServer } from 'ws';
@@ -11,6 +10,7 @@ const PAGES = [
   'election',
   'job',
   'document',
+  'hocuspocus',
   'calls',
   'broker',
   'shared',
@@ -25,7 +25,7 @@ const SCRIPTS = [...PAGES, 'shared-worker', 'resource-worker', 'pglite-worker'];
 /** PGlite fetches these files from beside its script. */
 const PGLITE_FILES = ['pglite.wasm', 'pglite.data', 'initdb.wasm'];
 
-/** Serves the pages and a gated y-websocket server on one port. */
+/** Serves the pages and a y-websocket server on one port. */
 export async function openSite() {
   const scripts = await buildScripts();
   const http = createServer(({ url }, response) => {
@@ -43,10 +43,7 @@ export async function openSite() {
     response.end(script ?? `<!doctype html><title>${page}</title>${tag}`);
   });
   const sockets = new WebSocketServer({ server: http });
-  const guard = gate();
-  sockets.on('connection', (socket, request) => {
-    if (guard.admit(socket, request)) setupWSConnection(socket, request);
-  });
+  sockets.on('connection', (socket, request) => setupWSConnection(socket, request));
   await new Promise((resolve) => http.listen(0, '127.0.0.1', resolve));
   const site = new Site({ http, sockets });
   return site;
@@ -57,14 +54,12 @@ class Site {
   isMailUp = true;
   #http;
   #sockets;
-  #mostOpen = 0;
+  #streams = [];
 
   constructor({ http, sockets }) {
     this.#http = http;
     this.#sockets = sockets;
-    sockets.on('connection', () => {
-      this.#mostOpen = Math.max(this.#mostOpen, this.open);
-    });
+    sockets.on('connection', (_socket, request) => this.#streams.push(request.socket));
   }
 
   /** Returns a page's URL. Unknown names serve an empty page. */
@@ -78,11 +73,9 @@ class Site {
     return this.#sockets.clients.size;
   }
 
-  /** Returns and resets the peak socket count. */
-  takeMostOpen() {
-    const most = this.#mostOpen;
-    this.#mostOpen = 0;
-    return most;
+  /** The bytes that all WebSockets have carried so far, in both directions. */
+  get socketBytes() {
+    return this.#streams.reduce((sum, stream) => sum + stream.bytesRead + stream.bytesWritten, 0);
   }
 
   async close() {

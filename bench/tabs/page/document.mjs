@@ -1,43 +1,27 @@
-import { doyenProvider } from '@doyen/yjs';
+import { sharedSocket } from '@doyen/yjs';
 import { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
-import { wallClock } from '../wall-clock.mjs';
 
-const url = location.origin.replace('http', 'ws');
+const { contender, room } = Object.fromEntries(new URLSearchParams(location.search));
+const doc = new Y.Doc();
+// Each update names this random id twice. One in 16 is a byte shorter, which would change the traffic by 8%.
+doc.clientID = (doc.clientID | 0x8000_0000) >>> 0;
+const text = doc.getText('text');
+const createdAt = performance.now();
+const provider = new WebsocketProvider(location.origin.replace('http', 'ws'), room, doc, {
+  WebSocketPolyfill:
+    contender === 'shared' ? sharedSocket('y-websocket', { user: null }) : WebSocket,
+});
+await new Promise((resolve) => provider.once('sync', resolve));
+const syncedAt = performance.now();
 
-/** Creates each provider as documented, with its defaults. */
-const providers = {
-  doyen: (doc, room) => doyenProvider(doc, { url, room }),
-  'y-websocket': (doc, room) => new WebsocketProvider(url, room, doc),
+globalThis.page = {
+  loading: { sinceNavigationMs: syncedAt, sinceCreationMs: syncedAt - createdAt },
+  get isSynced() {
+    return provider.synced;
+  },
+  /** Appends `count` characters, each in an update of its own. */
+  type(count) {
+    for (let typed = 0; typed < count; typed += 1) text.insert(text.length, 'x');
+  },
 };
-
-/** Opens a document, types on request, and reports its length after every change. */
-async function main() {
-  const { contender, room } = Object.fromEntries(new URLSearchParams(location.search));
-  const doc = new Y.Doc();
-  const text = doc.getText('text');
-  const createdAt = performance.now();
-  const provider = providers[contender](doc, room);
-  await new Promise((resolve) => provider.once('sync', resolve));
-  const syncedAt = performance.now();
-  // Calibrating blocks the page for several milliseconds, so it must not precede the sync.
-  const clock = wallClock();
-  text.observe(() => void globalThis.report(text.length, clock()));
-  globalThis.page = {
-    loading: { sinceNavigationMs: syncedAt, sinceCreationMs: syncedAt - createdAt },
-    get isSynced() {
-      return provider.synced;
-    },
-    get isLeader() {
-      return provider.node?.leadership.isSelf ?? false;
-    },
-    /** Inserts a character and returns the timestamp. */
-    type() {
-      const at = clock();
-      text.insert(text.length, 'x');
-      return at;
-    },
-  };
-}
-
-await main();
