@@ -11,7 +11,7 @@ test('every test file runs in exactly one suite', async () => {
   const args = [tool('vitest', 'vitest'), 'list', '--filesOnly'];
   const options = { cwd: root, limitMs: 60_000, quiet: true, env: { NO_COLOR: '1' } };
   const { output } = await command(process.execPath, args, options);
-  const listed = [...output.matchAll(/^\[[a-z-]+\] (.+)$/gm)].map(([, file]) => file);
+  const listed = [...output.matchAll(/^\[[\w-]+\] (.+)$/gm)].map(([, file]) => file);
   const inPlaywright = files.filter((file) => /^(demo|docs)\/e2e\/.*\.spec\.ts$/.test(file));
   expect([...listed, ...inPlaywright].sort()).toEqual(
     files.filter((file) => /\.(test|spec)\.[cm]?[jt]sx?$/.test(file)),
