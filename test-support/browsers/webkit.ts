@@ -18,11 +18,11 @@ class WebKit implements TestBrowser {
     this.#home = parts.home;
   }
 
-  async open(url: string): Promise<TestTab> {
+  async open(url: string, { isVisible } = { isVisible: false }): Promise<TestTab> {
     this.#session ??= this.#begin();
     const { driver, first } = await this.#session;
     const { handle } = await driver.in(first, (send) =>
-      send<{ handle: string }>('window/new', { type: 'tab' }),
+      send<{ handle: string }>('window/new', { type: isVisible ? 'window' : 'tab' }),
     );
     const tab = new WebKitTab(driver, handle);
     this.#tabs.push(tab);

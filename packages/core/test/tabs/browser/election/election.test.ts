@@ -121,14 +121,20 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
     it.each(['closes', 'navigates away'])(
       'B2d: a tab that %s can still send from its own listeners, and then leaves',
       async (how) => {
-        // The tab that was opened last is in front.
-        const { three } = await cluster.openThree();
-        await three.evaluate(() => page.sendWhileUnloading());
-        cluster.lose('three');
-        await (how === 'closes' ? three.close() : three.navigate(`${site.origin}/`));
+        await cluster.open('one');
+        const two = await browser.open(cluster.url('two'), { isVisible: true });
         const heard = () => cluster.log('one').map(({ event }) => event);
-        await cluster.until(() => heard().includes('leave three'));
-        expect(heard().slice(-3).toSorted()).toEqual(['leave three', 'three: 1', 'three: 2']);
+        await cluster.until(() => heard().includes('join two') && cluster.ids.length === 2);
+        await two.evaluate(() => page.untilMembers(2));
+        await two.evaluate(() => page.sendWhileUnloading());
+        cluster.lose('two');
+        await (how === 'closes' ? two.close() : two.navigate(`${site.origin}/`));
+        await cluster.until(() => heard().includes('leave two'));
+        expect(
+          heard()
+            .filter((event) => event.startsWith('two: '))
+            .sort(),
+        ).toEqual(['two: 1', 'two: 2']);
       },
     );
 
