@@ -190,6 +190,19 @@ describe('tabs in a simulated browser', () => {
     expect(heard).toEqual([[next, next]]);
   });
 
+  it('B2d: the last message of a tab that leaves arrives, although its lock is released first', async () => {
+    for (let seed = 1; seed <= 30; seed++) {
+      const { sim, leader } = await led({ seed, nodes: 2 });
+      const [follower = ''] = sim.ids.filter((id) => id !== leader);
+      const heard = vi.fn();
+      sim.node(leader).channel('edits').addEventListener('message', heard);
+      sim.node(follower).channel('edits').send(leader, new Uint8Array(1));
+      sim.leave(follower);
+      await sim.run(1_000);
+      expect(heard, `seed ${seed}`).toHaveBeenCalledOnce();
+    }
+  });
+
   it('B8: a crashed leader is removed even if there is no other candidate', async () => {
     const { sim, leader } = await led({ nodes: 2 });
     const [other = ''] = sim.ids.filter((id) => id !== leader);

@@ -411,7 +411,10 @@ export class Presence implements HeartbeatListener {
   #awaitEnd(peer: Peer): void {
     whenFree(this.#browser.locks, this.#lockOf(peer.seat), peer.watch.signal, () => {
       if (!peer.here) this.#broadcastHello(peer.seat);
-      this.#removePeer(peer, 'gone');
+      const remove = () => this.#removePeer(peer, 'gone');
+      // A lock's release can overtake messages, such as the edit that a closing tab has just saved (B2d).
+      if (peer.member) this.#browser.alarm(remove, LAST_MESSAGES_MS);
+      else remove();
     });
   }
 
@@ -520,3 +523,5 @@ export function isOlder(one: TabRecord, other: TabRecord): boolean {
  * members.
  */
 const VERSION = 1;
+/** How long a tab that has gone without a `bye` is still heard. */
+const LAST_MESSAGES_MS = 50;
