@@ -1,7 +1,7 @@
 import { Cursors } from './cursors.ts';
 import type { Delivery } from './host.ts';
 import { type Closure, DROPPED, type Frame, type Reply, type Request } from './messages.ts';
-import { isCustom, type Protocol, readHead } from './protocols/protocol.ts';
+import { isCustom, type Protocol, readHead, SYNC } from './protocols/protocol.ts';
 
 /** Why a socket cannot share a connection. */
 export type UnshareReason =
@@ -50,6 +50,8 @@ export class Attachment {
   /** The application's own frames during a move. The handshake makes up for all others. */
   readonly #held: Frame[] = [];
   #heldBytes = 0;
+  /** The addresses of the open documents that the server has accepted. */
+  readonly #syncing = new Set<string>();
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(protocol: Protocol, postbox: Postbox, listener: AttachmentListener) {
@@ -73,6 +75,7 @@ export class Attachment {
   write(frame: Frame): void {
     if (this.#hasEnded) return;
     const head = readHead(this.#protocol, frame);
+    if (head && head.type === this.#protocol.closeType) this.#syncing.delete(head.address);
     const farewell = head && this.#cursors.onSent(head);
     const connection = this.#connection;
     if (connection !== null) {
@@ -94,11 +97,7 @@ export class Attachment {
     } else if (reply.type === 'open') this.#onOpen(reply);
     else if (reply.type === 'close') this.fail(reply);
     else if (reply.type === 'unshare') this.unshare(reply.reason);
-    else if (this.#connection !== null) {
-      this.#listener.onMessage(reply.frame);
-      const head = readHead(this.#protocol, reply.frame);
-      if (head && !this.#hasEnded) this.#cursors.onDelivered(head);
-    }
+    else if (this.#connection !== null) this.#onMessage(reply.frame);
   }
 
   fail({ code, reason, wasClean, hasError }: Closure): void {
@@ -137,6 +136,16 @@ export class Attachment {
     this.#listener.onOpen(protocol);
     this.#heldBytes = 0;
     for (const frame of this.#held.splice(0)) this.write(frame);
+  }
+
+  #onMessage(frame: Frame): void {
+    this.#listener.onMessage(frame);
+    const head = readHead(this.#protocol, frame);
+    if (!head || this.#hasEnded) return;
+    this.#cursors.onDelivered(head);
+    if (head.type === SYNC) this.#syncing.add(head.address);
+    // The token has expired before a move. Without a close, the provider would stay `synced`, and save nothing (Y35).
+    if (this.#syncing.has(head.address) && this.#protocol.isRefusal?.(head)) this.fail(DROPPED);
   }
 
   /** Stops writing, because the server must not get later edits without the lost one. */

@@ -18,16 +18,25 @@ export interface Target {
 export interface ConnectionListener {
   /** Called before the clients are told, so that more can be added. */
   onOpen(connection: Connection): void;
+  /** The server has accepted the login. Called before its first sync frame is routed. */
+  onSync(connection: Connection): void;
   /** The server or the network has ended the connection. */
   onClose(connection: Connection, closure: Closure): void;
   renew(client: Client, frame: Frame | undefined): void;
 }
 
-/** A client's part in one connection. */
-interface Seat {
+/** How a client came to a connection. */
+interface Arrival {
   /** Whether its provider's socket was open before, on another connection. */
   readonly isMoved: boolean;
-  readonly isLate: boolean;
+  /** Whether it found the connection open, which may then be older than its cookie. */
+  readonly isLate?: boolean;
+}
+
+/** A client's part in one connection. */
+interface Seat extends Arrival {
+  /** The client has moved on. It gets no more frames, but those that it sent earlier are still written. */
+  isReleased: boolean;
   /** By address, the frames that remove its cursors. */
   readonly farewells: Map<string, Uint8Array>;
 }
@@ -69,11 +78,17 @@ export class Connection implements Wire {
   }
 
   /** Does nothing if the client has already been added. */
-  add(client: Client, { isMoved }: { readonly isMoved: boolean }): void {
+  add(client: Client, arrival: Arrival): void {
     if (this.#seats.has(client)) return;
-    const isLate = this.state === 'open';
-    this.#seats.set(client, { isMoved, isLate, farewells: new Map() });
-    if (isLate) this.#announce(client);
+    this.#seats.set(client, { ...arrival, isReleased: false, farewells: new Map() });
+    if (this.state === 'open') this.#announce(client);
+  }
+
+  /** The client has moved to a newer connection. Retires after the last one. */
+  release(client: Client): void {
+    const seat = this.#seats.get(client);
+    if (seat) seat.isReleased = true;
+    if (this.clients.length === 0) this.retire();
   }
 
   /** Does what the server would do when the client's own socket closed. Closes after the last one. */
@@ -84,6 +99,13 @@ export class Connection implements Wire {
     for (const farewell of seat.farewells.values()) this.write(farewell);
     this.#router.leave(client);
     if (this.#seats.size === 0) this.close();
+    else if (this.clients.length === 0) this.retire();
+  }
+
+  /** Removes every client's cursors. A server does that only for those that it first saw on this connection. */
+  sayFarewell(): void {
+    for (const { farewells } of this.#seats.values())
+      for (const farewell of farewells.values()) this.write(farewell);
   }
 
   fromClient(client: Client, frame: Frame, farewell: Uint8Array | null): void {
@@ -120,15 +142,15 @@ export class Connection implements Wire {
   }
 
   deliver(client: Client, frame: Frame): void {
-    if (this.state === 'open') client.send({ type: 'message', frame });
+    if (this.#serves(client)) client.send({ type: 'message', frame });
   }
 
   renew(client: Client, frame?: Frame): void {
-    if (this.state === 'open') this.#listener.renew(client, frame);
+    if (this.#serves(client)) this.#listener.renew(client, frame);
   }
 
-  get clients(): Iterable<Client> {
-    return this.#seats.keys();
+  get clients(): Client[] {
+    return [...this.#seats].flatMap(([client, { isReleased }]) => (isReleased ? [] : client));
   }
 
   get isSilent(): boolean {
@@ -145,6 +167,10 @@ export class Connection implements Wire {
    */
   closureFor(client: Client, closure: Closure): Closure {
     return this.#seats.get(client)?.isMoved && !this.#hasSynced ? DROPPED : closure;
+  }
+
+  #serves(client: Client): boolean {
+    return this.state === 'open' && this.#seats.get(client)?.isReleased === false;
   }
 
   #onOpen(): void {
@@ -164,7 +190,10 @@ export class Connection implements Wire {
     if (this.state !== 'open') return;
     const head = readHead(this.#protocol, frame);
     this.#heardAt = Date.now();
-    this.#hasSynced ||= head?.type === SYNC;
+    if (head?.type === SYNC && !this.#hasSynced) {
+      this.#hasSynced = true;
+      this.#listener.onSync(this);
+    }
     this.#router.fromServer(frame, head);
   }
 

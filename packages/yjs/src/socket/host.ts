@@ -9,7 +9,7 @@ export type Delivery = 'sent' | 'lost' | 'too-large';
 export class Host {
   readonly #target: Target;
   readonly #send: (member: string, id: number, reply: Reply) => Delivery;
-  /** Oldest first: those that are retired, the one that is open, and the one that is to replace it. */
+  /** Oldest first. Several are open only while the server has not accepted the newer ones. */
   #connections: Connection[] = [];
 
   constructor(target: Target, send: (member: string, id: number, reply: Reply) => Delivery) {
@@ -46,15 +46,17 @@ export class Host {
   }
 
   /**
-   * Closes all connections now. The cursors of other members stay, because their sockets are moving on.
+   * Closes all connections now, and removes all cursors, because the other tabs may be closing too. Those that
+   * stay announce theirs again as they move (Y36).
    *
-   * @param self - This member, whose cursors are removed.
-   * @param reply - For the sockets that are still attached.
+   * @param self - This member.
+   * @param reply - For the other members' sockets that are still attached.
    */
   close(self: string, reply: Reply): void {
     for (const client of this.#clientsOf(self)) this.#remove(client);
     for (const connection of this.#connections.splice(0)) {
       const isInUse = connection.state === 'connecting' || connection.state === 'open';
+      connection.sayFarewell();
       connection.close();
       if (isInUse) for (const client of connection.clients) client.send(reply);
     }
@@ -68,6 +70,7 @@ export class Host {
     const client: Client = {
       member,
       id,
+      isSynced: false,
       send: (reply) => {
         const delivery = this.#send(member, id, reply);
         if (delivery === 'too-large') client.evict({ type: 'unshare', reason: delivery });
@@ -85,7 +88,8 @@ export class Host {
     const open = this.#find('open');
     // A provider that has given up on a silent connection must not get the same one back.
     const canJoin = open && this.#target.protocol.admitsLatecomers && !open.isSilent;
-    (canJoin ? open : this.#connect(client))?.add(client, { isMoved });
+    if (canJoin) open.add(client, { isMoved, isLate: true });
+    else this.#connect(client)?.add(client, { isMoved });
   }
 
   /** Returns the connection that is being opened. The clients that need a new one at about the same time share it. */
@@ -104,13 +108,12 @@ export class Host {
   }
 
   readonly #listener: ConnectionListener = {
-    onOpen: (connection) => {
-      const previous = this.#find('open');
-      for (const client of previous?.clients ?? []) connection.add(client, { isMoved: true });
-      previous?.retire();
-    },
+    // A server can still refuse a connection that has opened, which must not affect the tabs that work (Y32).
+    onOpen: (connection) =>
+      this.#moveTo(connection, (client) => !client.isSynced || connection.clients.includes(client)),
+    onSync: (connection) => this.#moveTo(connection, () => true),
     onClose: (connection, closure) => {
-      for (const client of [...connection.clients])
+      for (const client of connection.clients)
         client.evict({ type: 'close', ...connection.closureFor(client, closure) });
     },
     renew: (client, frame) => {
@@ -120,12 +123,21 @@ export class Host {
     },
   };
 
+  #moveTo(connection: Connection, isDue: (client: Client) => boolean): void {
+    const older = this.#connections.slice(0, this.#connections.indexOf(connection));
+    for (const previous of older.filter(({ state }) => state === 'open'))
+      for (const client of previous.clients.filter(isDue)) {
+        connection.add(client, { isMoved: true });
+        previous.release(client);
+      }
+  }
+
   #remove(client: Client): void {
     for (const connection of this.#live) connection.remove(client);
   }
 
   #clientsOf(member: string): Client[] {
-    const all = new Set(this.#live.flatMap(({ clients }) => [...clients]));
+    const all = new Set(this.#live.flatMap(({ clients }) => clients));
     return [...all].filter((client) => client.member === member);
   }
 

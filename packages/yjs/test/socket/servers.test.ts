@@ -87,14 +87,14 @@ describe('a server that answers late', () => {
     return { office, doc, requests };
   }
 
-  it('Y33: gets one request for all tabs, and an empty tab is synced only with the text', async () => {
-    const { office, requests } = await start();
+  it('Y33: gets one request for all new tabs, and an empty one is synced only with the text', async () => {
+    const { office, doc, requests } = await start();
+    office.open('cat', { doc: copyOf(doc) });
     const texts = watchSynced(office.open('bob'));
-    await office.sim.run(5000);
-    expect([texts, [...requests.values()].map(({ length }) => length)]).toEqual([
-      ['saved'],
-      [1, 1],
-    ]);
+    await office.sim.run(2000);
+    expect([...requests.values()].at(-1)).toHaveLength(1);
+    await office.sim.run(3000);
+    expect(texts).toEqual(['saved']);
   });
 
   it('Y33: does not make a tab synced that was too busy to ask', async () => {
@@ -152,6 +152,19 @@ it('Y32: open tabs keep their connection if a newcomer cannot get one', async ()
     new Set([1006]),
   ]);
   expect(textOf({ doc: await office.document() })).toBe('a');
+});
+
+it('Y34: a Hocuspocus latecomer leaves a dead connection within seconds, and takes the others along', async () => {
+  const office = new SimulatedOffice({ protocol: 'hocuspocus' });
+  const [ann] = await office.openAll('ann');
+  for (const end of office.network.ends) {
+    end.removeAllListeners('message');
+    end.send = () => undefined;
+  }
+  ann.write('a');
+  const bob = office.open('bob', { room: 'other' });
+  await office.sim.run(5000);
+  expect([bob.provider.synced, textOf({ doc: await office.document() })]).toEqual([true, 'a']);
 });
 
 it.each(['y-websocket', 'hocuspocus'] as const)(

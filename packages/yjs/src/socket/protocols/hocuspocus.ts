@@ -1,14 +1,18 @@
+import { Alarm } from '@doyen/core/internal';
+import * as decoding from 'lib0/decoding';
 import type { Frame } from '../messages.ts';
 import {
   AUTH,
   AWARENESS,
   type Client,
   type Head,
+  isAnswer,
   isCustom,
   type Protocol,
   QUERY_AWARENESS,
   type Router,
   SYNC,
+  tryToRead,
   type Wire,
   writeFrame,
 } from './protocol.ts';
@@ -22,6 +26,7 @@ export const HOCUSPOCUS: Protocol = {
   admitsLatecomers: true,
   standardTypes: [SYNC, AWARENESS, AUTH, QUERY_AWARENESS, CLOSE],
   closeType: CLOSE,
+  isRefusal,
   createRouter: (wire) => new AddressRouter(wire),
 };
 
@@ -34,6 +39,7 @@ class AddressRouter implements Router {
   readonly #holders = new Map<string, Client>();
   /** The server closes an address asynchronously, which would hit its next holder. */
   readonly #closed = new Set<string>();
+  #receivedCount = 0;
 
   constructor(wire: Wire) {
     this.#wire = wire;
@@ -51,11 +57,13 @@ class AddressRouter implements Router {
     if (!holder && (this.#closed.has(address) || this.#closed.size >= MAX_CLOSED_ADDRESSES))
       return wire.renew(client, isCustom(HOCUSPOCUS, head) ? frame : undefined);
     this.#holders.set(address, client);
+    if (type === AUTH && wire.isLate(client)) this.#awaitReply(client);
     wire.write(frame);
   }
 
   fromServer(frame: Frame, head: Head | null): void {
     const wire = this.#wire;
+    this.#receivedCount += 1;
     // Version 4's ping has no address.
     if (!head) {
       for (const client of wire.clients) wire.deliver(client, frame);
@@ -63,14 +71,21 @@ class AddressRouter implements Router {
     }
     const holder = this.#holders.get(head.address);
     if (!holder) return;
-    const isRefusal = head.type === AUTH && head.body[0] === PERMISSION_DENIED;
-    // The connection may be older than the user's cookie, so only a new one can refuse a latecomer.
-    if (isRefusal && wire.isLate(holder)) wire.renew(holder);
-    else wire.deliver(holder, frame);
+    // The connection may be older than the user's cookie, so only a new one can restrict a latecomer.
+    if (wire.isLate(holder) && (isRefusal(head) || isReadOnlyGrant(head)))
+      return wire.renew(holder);
+    holder.isSynced ||= isAnswer(head);
+    wire.deliver(holder, frame);
   }
 
   leave(client: Client): void {
     for (const [address, holder] of this.#holders) if (holder === client) this.#close(address);
+  }
+
+  /** A latecomer may have joined a dead connection, and a provider that has heard nothing never gives up. */
+  #awaitReply(client: Client): void {
+    const count = this.#receivedCount;
+    new Alarm(() => count === this.#receivedCount && this.#wire.renew(client), REPLY_MS);
   }
 
   #close(address: string): void {
@@ -80,5 +95,16 @@ class AddressRouter implements Router {
   }
 }
 
+function isRefusal({ type, body }: Head): boolean {
+  return type === AUTH && body[0] === PERMISSION_DENIED;
+}
+
+function isReadOnlyGrant({ type, body }: Head): boolean {
+  if (type !== AUTH || body[0] !== AUTHENTICATED) return false;
+  return tryToRead(body.subarray(1), decoding.readVarString) === 'readonly';
+}
+
 const PERMISSION_DENIED = 1;
+const AUTHENTICATED = 2;
+const REPLY_MS = 3000;
 const MAX_CLOSED_ADDRESSES = 1024;

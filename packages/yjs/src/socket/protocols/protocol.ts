@@ -13,6 +13,8 @@ export interface Protocol {
   readonly standardTypes: readonly number[];
   /** The type with which a provider closes its document, but not the socket. */
   readonly closeType?: number;
+  /** Whether the server refuses a document with this frame, and leaves the socket open. */
+  isRefusal?(head: Head): boolean;
   createRouter(wire: Wire): Router;
 }
 
@@ -28,6 +30,8 @@ export interface Router {
 export interface Client {
   readonly member: string;
   readonly id: number;
+  /** Whether it has had the answer to a sync request, on any of this leader's connections. */
+  isSynced: boolean;
   send(reply: Reply): void;
   /** Sends a last reply, and forgets the client. */
   evict(reply: Reply): void;
@@ -35,14 +39,14 @@ export interface Client {
 
 /** What a router can do with its connection. */
 export interface Wire {
-  readonly clients: Iterable<Client>;
+  readonly clients: readonly Client[];
   /** Whether the server has sent nothing for so long that a provider is about to give up. */
   readonly isSilent: boolean;
   /** Whether the connection was already open when the client joined it. */
   isLate(client: Client): boolean;
   write(frame: Frame): void;
   deliver(client: Client, frame: Frame): void;
-  /** Moves all clients to a new connection. If that fails, only this one is closed. Its `frame` goes there too. */
+  /** Moves a client, with its `frame`, to a new connection. The others follow once the server syncs on that. */
   renew(client: Client, frame?: Frame): void;
 }
 
@@ -76,6 +80,14 @@ export function writeFrame({ isAddressed }: Protocol, { address, type, body }: H
     encoding.writeUint8Array(encoder, body);
   });
 }
+
+/** The sync protocol's request, answer and edit. */
+export const STEP_1 = 0;
+export const STEP_2 = 1;
+export const UPDATE = 2;
+
+export const isAnswer = (head: Head | null): boolean =>
+  head?.type === SYNC && head.body[0] === STEP_2;
 
 export const isCustom = ({ standardTypes }: Protocol, head: Head | null): boolean =>
   !head || !standardTypes.includes(head.type);

@@ -6,11 +6,15 @@ import {
   AWARENESS,
   type Client,
   type Head,
+  isAnswer,
   type Protocol,
   QUERY_AWARENESS,
   type Router,
+  STEP_1,
+  STEP_2,
   SYNC,
   tryToRead,
+  UPDATE,
   type Wire,
 } from './protocol.ts';
 
@@ -51,10 +55,9 @@ class DocumentRouter implements Router {
   }
 
   fromServer(frame: Frame, head: Head | null): void {
-    const isAnswer = head?.type === SYNC && head.body[0] === STEP_2;
-    if (isAnswer && this.#hasRequested) this.#waiting.clear();
+    if (isAnswer(head) && this.#hasRequested) this.#waiting.clear();
     for (const client of this.#wire.clients) {
-      if (isAnswer) synced.add(client);
+      client.isSynced ||= isAnswer(head);
       this.#wire.deliver(client, frame);
     }
   }
@@ -65,7 +68,7 @@ class DocumentRouter implements Router {
 
   #onRequest(client: Client, vector: StateVector): void {
     this.#waiting.set(client, vector);
-    const isComplete = [...this.#wire.clients].every((each) => this.#waiting.has(each));
+    const isComplete = this.#wire.clients.every((each) => this.#waiting.has(each));
     if (this.#hasRequested || isComplete) this.#request();
     else this.#deadline ??= new Alarm(() => this.#request(), GATHER_MS);
   }
@@ -75,8 +78,8 @@ class DocumentRouter implements Router {
     this.#hasRequested = true;
     // A busy tab that has yet to ask would take a partial answer for the whole document. One that has
     // been synced before gets what it lacks when it does ask.
-    const vectors = [...this.#wire.clients].flatMap(
-      (client) => this.#waiting.get(client) ?? (synced.has(client) ? [] : EMPTY),
+    const vectors = this.#wire.clients.flatMap(
+      (client) => this.#waiting.get(client) ?? (client.isSynced ? [] : EMPTY),
     );
     if (vectors.length > 0) this.#wire.write(writeRequest(vectors.reduce(intersect)));
   }
@@ -120,13 +123,7 @@ function intersect(a: StateVector, b: StateVector): StateVector {
   return new Map([...a].map(([author, count]) => [author, Math.min(count, b.get(author) ?? 0)]));
 }
 
-/** The clients that have had an answer, on any of this leader's connections. */
-const synced = new WeakSet<Client>();
 const EMPTY: StateVector = new Map();
 
-/** The sync protocol's request, answer and edit. */
-const STEP_1 = 0;
-const STEP_2 = 1;
-const UPDATE = 2;
 /** A frozen tab never asks, and delays the others by this much. */
 const GATHER_MS = 200;

@@ -54,6 +54,17 @@ describe('y-websocket', () => {
     expect(await first.view()).toMatchObject({ statuses: ['connected'], closeCodes: [] });
   });
 
+  it('Y36: no cursor stays behind when all tabs close with their leader', async () => {
+    const office = await start('tabs');
+    const [first, second] = [await office.open('first'), await office.open('second')];
+    await office.settle();
+    // The second tab's last message comes too late, and it never takes over.
+    await office.forget(second).stop();
+    await office.forget(first).close();
+    await office.settle();
+    second.tab.resume();
+  });
+
   it('Y30: different users, tokens and documents share nothing', async () => {
     const office = await start('tabs');
     await office.open('first');
@@ -170,6 +181,15 @@ describe('y-websocket', () => {
 
 describe('hocuspocus', () => {
   const start = setUpOffices('hocuspocus-3');
+
+  it('Y35: a tab whose token has expired before a failover stops reporting synced', async () => {
+    const office = await start('tabs');
+    const [first, second] = [await office.open('first'), await office.open('second')];
+    office.server.judge = () => 'deny';
+    await office.forget(first).close();
+    await second.until({ isSaved: false, closeCodes: [1006] });
+    office.server.judge = () => 'write';
+  });
 
   it('Y34, Y38: a second tab on one document gets a plain socket, and disturbs nobody', async () => {
     const office = await start('tabs');

@@ -44,6 +44,27 @@ function describeLogins(start: () => Promise<Office>): void {
     await office.settle();
   });
 
+  it('Y32, Y34: a tab keeps saving on its expired login, although a new tab is refused', async () => {
+    const office = await start();
+    const first = await office.open('first');
+    office.server.judge = ({ token }) => (token === 'outsider' ? 'write' : 'deny');
+    const second = await office.begin('second');
+    office.forget(second);
+    await second.until({ refusalCount: 1 });
+    await first.write('a');
+    await office.settle();
+    await first.until({ statuses: ['connected'], refusalCount: 0 });
+  });
+
+  it("Y32, Y34: a new tab has the role of today's cookie", async () => {
+    const office = await start();
+    office.server.judge = ({ cookie }) => (cookie === 'role=editor' ? 'write' : 'read');
+    const viewer = await office.open('viewer');
+    await viewer.run(() => Reflect.set(document, 'cookie', 'role=editor'));
+    await (await office.open('editor')).write('a');
+    await office.settle();
+  });
+
   it("Y32, Y34: a new tab is judged by today's cookie", async () => {
     const office = await start();
     const first = await office.open('first');
