@@ -58,6 +58,10 @@ describe('y-websocket', () => {
     const office = await start('tabs');
     const [first, second] = [await office.open('first'), await office.open('second')];
     await office.settle();
+    // A move makes sure that the server first saw the second cursor on an earlier connection.
+    await office.forget(await office.open('third')).close();
+    await office.settle();
+    await office.untilSockets(1);
     // The second tab's last message comes too late, and it never takes over.
     await office.forget(second).stop();
     await office.forget(first).close();
