@@ -217,8 +217,12 @@ function describeDepartures(start: () => Promise<Office>, isShared: boolean): vo
       office.remember(first);
       await first.write('d');
       await office.untilSockets(isShared ? 1 : 3);
-      // Chromium closes a frozen page's own socket, and a provider that reconnects has no cursor for up to 15 s.
-      await office.settle({ mayLinger: fault === 'is frozen' && !isShared ? 'first' : '' });
+      await first.until({ letters: first.letters, isSaved: true });
+      // Chromium closes a frozen page's own socket, and a provider that reconnects neither has nor sees a
+      // cursor for up to 15 s.
+      const hasReconnected = fault === 'is frozen' && !isShared;
+      if (hasReconnected) office.forget(first);
+      await office.settle({ mayLinger: hasReconnected ? 'first' : '' });
       for (const writer of [second, third, ...(fault === 'hangs' ? [first] : [])])
         await writer.until({ statuses: ['connected'], closeCodes: [] });
     },
