@@ -157,3 +157,19 @@ describe.each([1, 2, 3])('seed %i', (seed) => {
     expect(outcome()).toBe('interrupted');
   });
 });
+
+it("E20: the losing value is readable even if the winner's has overtaken the news of the merge", async () => {
+  for (let seed = 1; seed <= 40; seed++) {
+    const { sim, set, onMerged } = await room({ seed, nodes: 3, latencyMs: [1, 300] });
+    const [winner = '', , loser = ''] = sim.ids.toSorted(
+      (a, b) => Number(sim.node(b).leadership.isSelf) - Number(sim.node(a).leadership.isSelf),
+    );
+    sim.net.partition([[loser]]);
+    await sim.runUntil(() => sim.node(loser).leadership.isSelf);
+    await set(winner, 'winner');
+    await set(loser, 'loser');
+    sim.net.heal();
+    await sim.run(10_000);
+    expect(onMerged.get(loser), `seed ${seed}`).toBe('loser');
+  }
+});

@@ -123,7 +123,9 @@ export class Endpoint implements Feature {
         this.stateSync.onLeaderChange(event.reason === 'merged');
         sessions.forgetAbsent();
         this.#review();
-        return sessions.replayEarlyPackets();
+        if (event.reason !== 'merged') return sessions.replayEarlyPackets();
+        // The winner's values would replace the losing ones before a `change` listener has read them (E20).
+        return queueMicrotask(() => this.#isClosed || sessions.replayEarlyPackets());
       case 'memberleave':
         sessions.disconnect(event.member);
         return this.#review();
