@@ -95,6 +95,8 @@ describe('a server that answers late', () => {
     expect([...requests.values()].at(-1)).toHaveLength(1);
     await office.sim.run(3000);
     expect(texts).toEqual(['saved']);
+    // The tab that was already synced follows after the answer, and asks once.
+    expect([...requests.values()].map(({ length }) => length)).toEqual([1, 2]);
   });
 
   it('Y33: does not make a tab synced that was too busy to ask', async () => {
