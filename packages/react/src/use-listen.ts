@@ -10,8 +10,8 @@ import { useEffect, useRef } from 'react';
  *
  * @param resource - A handle from `shared()`, or `null` or `undefined` to listen to none.
  * @param listener - Receives each event once and in order.
- * @param options - As for `listen()`.
- * @throws TypeError if `listener` is not a function.
+ * @param options - As for `listen()`. When `topic` changes, it stops listening to the previous one.
+ * @throws TypeError if `listener` is not a function, or `topic` is not a string.
  * @example
  * const [messages, setMessages] = useState<string[]>([]);
  * useListen(feed, (message) => setMessages((earlier) => [...earlier, message]), { onGap: refetch });
@@ -23,17 +23,21 @@ export function useListen<Event>(
 ): void {
   checkValue('listener', listener, FUNCTION, 'useListen()');
   const listen = resource?.listen;
+  const topic = options?.topic;
+  const hasOnError = options?.onError !== undefined;
   const latest = useRef({ listener, options });
-  // This runs in the same task as the effect below, so the previous key's events never reach the
-  // callbacks of the next.
+  // This runs in the same task as the effect below, so the events of the previous key or topic never
+  // reach the callbacks of the next.
   useEffect(() => {
     latest.current = { listener, options };
   });
   useEffect(
     () =>
       listen?.((event) => latest.current.listener(event), {
+        topic,
         onGap: () => latest.current.options?.onGap?.(),
+        onError: hasOnError ? (error) => latest.current.options?.onError?.(error) : undefined,
       }),
-    [listen],
+    [listen, topic, hasOnError],
   );
 }

@@ -18,7 +18,16 @@ import {
 import { act, cleanup, configure, render, renderHook, waitFor } from '@testing-library/react';
 import { createElement, useEffect } from 'react';
 import { renderToString } from 'react-dom/server';
-import { afterEach, beforeEach, describe, expect, expectTypeOf, test, vi } from 'vitest';
+import {
+  afterEach,
+  beforeEach,
+  describe,
+  expect,
+  expectTypeOf,
+  onTestFinished,
+  test,
+  vi,
+} from 'vitest';
 import type { TabsEngine } from '../../core/src/engines/tabs/engine.ts';
 
 configure({ asyncUtilTimeout: 10_000, reactStrictMode: true });
@@ -163,6 +172,50 @@ describe('useListen()', () => {
     await waitFor(() => expect(result.current).toBe('ready'));
     other.crash();
     await waitFor(() => expect(onGap).toHaveBeenCalledOnce());
+  });
+
+  const rooms = new Map<string, (text: string) => void>();
+  const chat = shared('chat', ({ onTopic }: SharedContext<undefined, string>) =>
+    onTopic(({ topic, emit, signal }) => {
+      if (topic === 'secret') throw new Error('Forbidden');
+      rooms.set(topic, emit);
+      signal.onabort = () => rooms.delete(topic);
+    }),
+  );
+
+  test("H20: follows the topic, and keeps the old one's events from the new one's listener", async () => {
+    const heard: string[] = [];
+    const { rerender, unmount } = renderHook(
+      (topic) =>
+        useListen(chat, (text) => heard.push(`${topic}: ${text}`), {
+          topic,
+          onGap: () => heard.push(`${topic}: gap`),
+        }),
+      { initialProps: 'a' },
+    );
+    await waitFor(() => expect(heard).toHaveLength(1));
+    rerender('a');
+    rooms.get('a')?.('one');
+    await waitFor(() => expect(heard).toHaveLength(2));
+    rooms.get('a')?.('on its way');
+    rerender('b');
+    rooms.get('a')?.('late');
+    await waitFor(() => expect(heard).toHaveLength(3));
+    expect([...rooms.keys()]).toEqual(['b']);
+    unmount();
+    await waitFor(() => expect(rooms.size).toBe(0));
+    expect(heard).toEqual(['a: gap', 'a: one', 'b: gap']);
+  });
+
+  test("H20b: passes a topic's error to onError, and logs it without one", async () => {
+    const warn = vi.spyOn(console, 'warn').mockReturnValue();
+    onTestFinished(() => warn.mockRestore());
+    const onError = vi.fn();
+    renderHook(() => useListen(chat, () => undefined, { topic: 'secret', onError }));
+    await waitFor(() => expect(String(onError.mock.calls[0])).toContain('Forbidden'));
+    expect(warn).not.toHaveBeenCalled();
+    renderHook(() => useListen(chat, () => undefined, { topic: 'secret' }));
+    await waitFor(() => expect(String(warn.mock.calls[0])).toContain('Forbidden'));
   });
 });
 

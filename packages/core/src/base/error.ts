@@ -31,7 +31,7 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  * - `busy`: too many calls or effects are pending, so this one did not run. Retry later.
  *
  * Shared resources:
- * - `resource-failed`: the factory threw or called `fail()`. Check the `cause`. After
+ * - `resource-failed`: the factory or a topic's handler threw or called `fail()`. Check the `cause`. After
  *   `fail(error, { retry: false })`, call `reopen()`.
  * - `hung`: a worker blocked for `workerHangTimeoutMs`. Fix the loop or raise the timeout.
  * - `worker-failed`: the worker did not load or has not called `expose()`. Check its URL and the CSP.

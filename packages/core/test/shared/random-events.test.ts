@@ -3,20 +3,24 @@ import { seeds } from '../../../../test-support/fault-schedules/schedule-count.t
 import { seededRandom } from '../../src/testing/simulator/sim-random.ts';
 import { TIMEOUT_MS } from '../sim/failures.ts';
 import { simulateFeed } from './simulated-feed.ts';
+import { simulateTopics } from './simulated-topics.ts';
 
 const SEEDS = seeds(12);
 
 it.each(SEEDS)(
-  'H14, H15: under random faults, events follow one another or a gap (seed %i)',
+  'H14, H15, H20: under random faults, events follow one another or a gap, with or without a topic (seed %i)',
   { timeout: TIMEOUT_MS },
   async (seed) => {
     const browser = seed % 2 ? 'chromium' : 'webkit';
-    const { sim, server, seen, heard, leader, context } = simulateFeed({ seed, browser, nodes: 4 });
+    const feed = simulateFeed({ seed, browser, nodes: 4 });
+    const { sim, server, seen, heard, leader, context } = feed;
+    const topics = simulateTopics(feed, seededRandom(seed, 98));
     const pick = <T>(choices: readonly T[]) => choices[Math.floor(random() * choices.length)] as T;
     const random = seededRandom(seed, 99);
     const run = async (ms: number): Promise<void> => {
       for (let elapsed = 0; elapsed < ms; elapsed += 25) {
         server.sent += pick([0, 1, 1, 3]);
+        topics.change();
         await sim.run(25);
       }
     };
@@ -31,6 +35,7 @@ it.each(SEEDS)(
     const repairs = new Map<string, () => void>();
     const restart = (id: string) => () => {
       check(id);
+      topics.forget(id);
       sim.restart(id);
     };
     const faults: ((id: string) => unknown)[] = [
@@ -62,5 +67,6 @@ it.each(SEEDS)(
       check(id);
       expect(heard(id).at(-1)).toBe(server.sent);
     }
+    await topics.check();
   },
 );

@@ -27,6 +27,9 @@ export function simulateFeed(options: Partial<SimulateOptions> = {}) {
   /** Called with a tab's id whenever its factory starts. */
   const onConnect = vi.fn<(id: string) => void>();
   const contexts = new Map<string, HostContext>();
+  const participants = new Map<string, Participant>();
+  /** Called whenever a tab's factory starts, so that it can pass a handler to `onTopic()`. */
+  const onContext = vi.fn<(node: DoyenNode, context: HostContext) => void>();
 
   function connect(node: DoyenNode, context: HostContext): void {
     const { emit, publish, signal } = context;
@@ -42,6 +45,7 @@ export function simulateFeed(options: Partial<SimulateOptions> = {}) {
     contexts.set(node.id, context);
     context.resumed();
     onConnect(node.id);
+    onContext(node, context);
     read();
   }
 
@@ -49,7 +53,8 @@ export function simulateFeed(options: Partial<SimulateOptions> = {}) {
     const list: Seen[] = [];
     let value: unknown = 0;
     seen.set(node.id, list);
-    new Participant(node, { ...DEFINITION, factory: (context) => connect(node, context) }, '', {
+    const factory = (context: HostContext) => connect(node, context);
+    const participant = new Participant(node, { ...DEFINITION, factory }, '', {
       onEvent(event) {
         list.push(event as number);
         onEvent(node.id);
@@ -61,6 +66,7 @@ export function simulateFeed(options: Partial<SimulateOptions> = {}) {
       },
       isRejoining: false,
     });
+    participants.set(node.id, participant);
   }
 
   const sim = simulate({ engine: 'tabs', seed: 1, candidate: false, started, ...options });
@@ -72,6 +78,8 @@ export function simulateFeed(options: Partial<SimulateOptions> = {}) {
     warn,
     onEvent,
     onConnect,
+    onContext,
+    participants,
     leader,
     context: () => contexts.get(leader()) as HostContext,
     /** A tab's events and gaps. */

@@ -8,7 +8,7 @@ import { Payloads } from './protocol/payload.ts';
 import { packError, unpackError } from './protocol/remote-error.ts';
 import type { CallContext, Methods } from './types.ts';
 
-export { Backlog, costOf } from './events/backlog.ts';
+export { Backlog, costOf, MAX_BACKLOG_BYTES } from './events/backlog.ts';
 export { ITEM_OVERHEAD_BYTES, STREAM_WINDOW_BYTES } from './protocol/messages.ts';
 export type { Parcel, ReturnAddress } from './protocol/parcel.ts';
 export { type Payload, sizeOfPayload } from './protocol/payload.ts';

@@ -5,12 +5,14 @@ import { type Endpoint, endpointOf } from './endpoint.ts';
 import type { FailureKind, StatusMessage } from './protocol/messages.ts';
 import { unpackError } from './protocol/remote-error.ts';
 import type { Invocation, Route } from './proxy.ts';
+import type { BuiltIns } from './server/activation.ts';
 import type { Delay, HostedService } from './server/hosted-service.ts';
 import type { Methods, ServiceFactory } from './types.ts';
 
 // `shared()` creates its proxy before it has a node, and queues calls until it has a handle.
 export { copyArguments, METHOD_NAMES } from './client/arguments.ts';
 export type { Scope } from './client/call.ts';
+export { Outcome } from './client/outcome.ts';
 export { Events } from './events/events.ts';
 export type { Listener } from './events/receiver.ts';
 export { parcelChannelOf } from './protocol/parcel.ts';
@@ -25,6 +27,7 @@ export interface ServiceConfig {
   readonly factory: ServiceFactory<Methods> | null;
   readonly idempotent: readonly string[];
   readonly openTimeoutMs: number;
+  readonly builtIns?: BuiltIns;
   /** While this returns `true`, calls wait although the leader's factory has failed. */
   readonly mayRecover?: () => boolean;
   /** Calls stay pending when the node leaves, until {@link ServiceHandle.close} is called. */
@@ -52,7 +55,7 @@ export class ServiceHandle implements Route {
 
   /** @throws RangeError if the node already defines the service, or has too many. */
   constructor(node: DoyenNode, config: ServiceConfig) {
-    const { name, factory, onStatusChange } = config;
+    const { name, factory, builtIns, onStatusChange } = config;
     this.name = name;
     this.#endpoint = endpointOf(node, 'service()');
     this.#target = {
@@ -62,9 +65,9 @@ export class ServiceHandle implements Route {
       outlivesNode: config.outlivesNode ?? false,
       closed: null,
     };
+    const openTimeoutMs = () => config.openTimeoutMs;
     this.#hosted =
-      factory &&
-      this.#endpoint.server.define({ name, factory, openTimeoutMs: () => config.openTimeoutMs });
+      factory && this.#endpoint.server.define({ name, factory, builtIns, openTimeoutMs });
     this.#unwatch = onStatusChange && this.#endpoint.client.watchStatuses(onStatusChange);
   }
 

@@ -24,6 +24,8 @@ export type {
   SharedFactory,
   SharedOptions,
   SharedSnapshot,
+  TopicContext,
+  TopicHandler,
 } from './types.ts';
 export { expose } from './worker/expose.ts';
 export { inWorker } from './worker/in-worker.ts';

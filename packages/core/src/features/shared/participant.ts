@@ -23,6 +23,8 @@ import { environment } from './environment.ts';
 import { shouldRetry } from './fail-options.ts';
 import { SharedWorkerPreference } from './prefer-shared-worker.ts';
 import { resourceError } from './resource-error.ts';
+import { readTopic, type TopicListener } from './topics/read-topic.ts';
+import { TOPIC_METHOD, Topics } from './topics/topics.ts';
 import type { FailOptions, SharedSnapshot } from './types.ts';
 import { watchdogOf } from './watchdog.ts';
 
@@ -51,6 +53,8 @@ export class Participant {
   readonly #events: Events;
   readonly #preference: SharedWorkerPreference;
   readonly #warnings = new FaultWarnings();
+  /** Those of the factory's latest run in this tab. */
+  #topics: Topics | undefined;
   #hasValue = false;
   /** Whether a gap is waiting to be reported. */
   #hasGap = false;
@@ -84,6 +88,7 @@ export class Participant {
       get openTimeoutMs() {
         return definition.openTimeoutMs;
       },
+      builtIns: new Map([[TOPIC_METHOD, (topic) => this.#topics?.read(topic)]]),
       mayRecover: () => this.#isAwaitingTurn,
       outlivesNode: true,
       onStatusChange: review,
@@ -118,6 +123,12 @@ export class Participant {
 
   call(invocation: Invocation): void {
     this.#service.call(invocation);
+  }
+
+  listen(listener: TopicListener): void {
+    const { host, lifetime } = this.node.engine;
+    const isLeaving = () => this.#isClosing || lifetime.signal.aborted;
+    void readTopic(this.#service, listener, { clock: host, isLeaving });
   }
 
   closeScope(scope: Scope): void {
@@ -275,6 +286,7 @@ export class Participant {
       mayHaveMissed = false;
     };
     this.#events.start();
+    this.#topics = new Topics({ name, openTimeoutMs, signal, clock: this.node.engine.host });
     try {
       const result = await factory({
         key: this.#key,
@@ -290,6 +302,7 @@ export class Participant {
           onConnected();
           if (!signal.aborted) this.#events.emit(event);
         },
+        onTopic: this.#topics.onTopic,
         resumed: () => {
           mayHaveMissed = false;
         },

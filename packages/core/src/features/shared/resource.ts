@@ -1,5 +1,12 @@
 import { DoyenError } from '../../base/error.ts';
-import { BOOLEAN, checkOptions, checkValue, FUNCTION } from '../../base/validation.ts';
+import {
+  BOOLEAN,
+  checkOptions,
+  checkValue,
+  FUNCTION,
+  type Rules,
+  TEXT,
+} from '../../base/validation.ts';
 import { trackSharedNode } from '../../node/shared-nodes.ts';
 import {
   copyArguments,
@@ -13,6 +20,7 @@ import { environment } from './environment.ts';
 import { Participant } from './participant.ts';
 import { resourceError } from './resource-error.ts';
 import { onSiteDataCleared, reportSiteDataCleared } from './site-data.ts';
+import type { TopicListener } from './topics/read-topic.ts';
 import type { ListenOptions, ReopenOptions, Shared, SharedSnapshot } from './types.ts';
 
 /** A subscriber or a listener. */
@@ -20,6 +28,8 @@ interface Watcher {
   readonly onChange?: () => unknown;
   readonly onEvent?: (event: unknown) => unknown;
   readonly onGap?: (() => unknown) | undefined;
+  /** A topic's listener has this instead of the callbacks, because it reads a stream of its own. */
+  readonly topicListener?: TopicListener;
 }
 
 /** One name and key in this tab. Counts its users, and takes part in the cluster while there are any. */
@@ -137,10 +147,26 @@ export class Resource implements Route {
 
   #listen(onEvent: (event: unknown) => unknown, options: ListenOptions = {}): () => void {
     checkValue('listener', onEvent, FUNCTION, 'listen()');
-    checkOptions<ListenOptions>({ onGap: FUNCTION }, options, 'listen()');
+    checkOptions(LISTEN_RULES, options, 'listen()');
     // A listener sees no `status`, so it would wait forever without knowing why.
     if (this.#fatalError) console.warn(`[doyen] ${this.#fatalError.message}`);
-    return this.#watch({ onEvent, onGap: options.onGap });
+    const { topic, onGap, onError } = options;
+    if (topic === undefined) return this.#watch({ onEvent, onGap });
+    const controller = new AbortController();
+    const topicListener: TopicListener = {
+      topic,
+      signal: controller.signal,
+      onEvent: (event) => this.#deliver(watcher, () => onEvent(event)),
+      onGap: () => this.#deliver(watcher, () => onGap?.()),
+      onError: onError && ((error) => this.#deliver(watcher, () => onError(error))),
+    };
+    const watcher = { topicListener };
+    const unwatch = this.#watch(watcher);
+    this.#participant?.listen(topicListener);
+    return () => {
+      controller.abort();
+      unwatch();
+    };
   }
 
   #watch(watcher: Watcher): () => void {
@@ -253,6 +279,8 @@ export class Resource implements Route {
       const reopen = this.#earlyReopen;
       if (reopen) void this.#participant.reopen(reopen.force).then(reopen.release);
       this.#earlyReopen = undefined;
+      for (const { topicListener } of this.#watchers)
+        if (topicListener) this.#participant.listen(topicListener);
       this.#sendEarlyCalls(this.#participant);
     } catch (error) {
       onFailure(error);
@@ -278,19 +306,22 @@ export class Resource implements Route {
   }
 
   #notify(call: (watcher: Watcher) => unknown): void {
-    for (const watcher of [...this.#watchers]) {
-      try {
-        if (this.#watchers.has(watcher)) call(watcher);
-      } catch (error) {
-        // As with DOM events, the error is reported and the other listeners still run.
-        queueMicrotask(() => {
-          throw error;
-        });
-      }
+    for (const watcher of [...this.#watchers]) this.#deliver(watcher, call);
+  }
+
+  #deliver(watcher: Watcher, call: (watcher: Watcher) => unknown): void {
+    try {
+      if (this.#watchers.has(watcher)) call(watcher);
+    } catch (error) {
+      // As with DOM events, the error is reported and the other listeners still run.
+      queueMicrotask(() => {
+        throw error;
+      });
     }
   }
 }
 
+const LISTEN_RULES: Rules<ListenOptions> = { topic: TEXT, onGap: FUNCTION, onError: FUNCTION };
 const WATCHED_IDLE_MS = 1000;
 const CALLED_IDLE_MS = 30_000;
 const REJOIN_MS = 250;

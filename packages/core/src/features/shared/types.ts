@@ -36,6 +36,22 @@ export interface SharedContext<Value = undefined, Event = unknown> {
    */
   readonly emit: (event: Event) => void;
   /**
+   * Serves the listeners that pass a `topic`, such as a room or a channel. Once the factory has resolved,
+   * `handler` runs for each topic that any tab listens to, however many do, and again on each new connection.
+   *
+   * It should resolve when the server has confirmed the subscription, because the listeners' `onGap` is
+   * called then. If it throws, or takes longer than `openTimeoutMs`, only its topic fails, as with its `fail()`.
+   *
+   * @throws TypeError if `handler` is not a function; {@link DoyenError} `invalid-state` on a second call.
+   * @example
+   * onTopic(async ({ topic, emit, signal }) => {
+   *   socket.on(topic, emit);
+   *   signal.onabort = () => socket.off(topic).emit('leave', topic);
+   *   await socket.emitWithAck('join', topic);
+   * });
+   */
+  readonly onTopic: (handler: TopicHandler<Event>) => void;
+  /**
    * Declares that the server replays what it sent since the previous run, from a cursor or a session, so
    * this reconnect does not call `onGap`. Call it before the first `emit()` and before returning.
    */
@@ -62,6 +78,34 @@ export interface SharedContext<Value = undefined, Event = unknown> {
   readonly watchdog: (ms: number) => () => void;
 }
 
+/** Subscribes to one topic. Like a factory, it may return a cleanup function, which runs when its `signal` aborts. */
+export type TopicHandler<Event = unknown> = (context: TopicContext<Event>) => unknown;
+
+/** What a topic's handler receives each time it runs. Its functions are ignored once its `signal` has aborted. */
+export interface TopicContext<Event = unknown> {
+  /** As passed to `listen()`. */
+  readonly topic: string;
+  /**
+   * Passes a copy of `event` to this topic's listeners in every tab. Until the handler has resolved, the latest
+   * 16 MiB are held. Events keep their order within a topic, but not across topics.
+   *
+   * @throws TypeError if the event is not structured-cloneable.
+   */
+  readonly emit: (event: Event) => void;
+  /**
+   * Reports that the server has refused or ended this subscription. The listeners' `onError` is called, and the
+   * handler runs again while anyone listens, after about 0.5 s at first and 10 s at most.
+   *
+   * @param error - Becomes `error.cause` in every tab.
+   */
+  readonly fail: (error: unknown) => void;
+  /**
+   * Aborts when the topic fails, the resource closes, or the last listener stops. In the last case it waits
+   * for the handler to settle, so that a leave cannot overtake its join.
+   */
+  readonly signal: AbortSignal;
+}
+
 /** Options for `fail()`. */
 export interface FailOptions {
   /**
@@ -76,12 +120,26 @@ export interface FailOptions {
 
 /** Options for `listen()`. */
 export interface ListenOptions {
+  /** Receives only this topic's events, from the handler that the factory has passed to `onTopic()`. */
+  readonly topic?: string | undefined;
   /**
    * Called where events may be missing, once the resource is connected, so that you can refetch. That
    * is after every reconnect or failover, unless the factory calls `resumed()`. It is also after this tab
    * was frozen or fell far behind, the leader crashed or hung, or its worker was terminated.
+   *
+   * With a `topic`, it is also called before the first event, and each time the topic has been subscribed
+   * again, so it is the one place to fetch.
    */
   readonly onGap?: (() => unknown) | undefined;
+  /**
+   * Called each time the `topic` fails. The listener stays, and `onGap` tells it when the topic works again. A
+   * failure of the whole resource is in its `status` instead.
+   *
+   * The code is `resource-failed` with the handler's error as `cause`, `timeout` if the handler has not
+   * resolved in time, or `not-found` if the factory has not called `onTopic()`.
+   * @defaultValue logs the error, unless it repeats the previous one
+   */
+  readonly onError?: ((error: DoyenError) => unknown) | undefined;
 }
 
 /** Options for `reopen()`. */
@@ -198,11 +256,11 @@ export interface Shared<Api, Value, Event = unknown> {
    * changes of leader. Keeps the resource open until the returned function is called.
    *
    * A tab that opens later gets events from when it has found the leader, so fetch what came before
-   * them once `status` is `ready`.
+   * them once `status` is `ready`. With a `topic`, fetch it in `onGap`.
    *
    * If a callback throws, the error is reported as uncaught, and later events still arrive.
    *
-   * @throws TypeError if `listener` or `onGap` is not a function.
+   * @throws TypeError if `listener` or a callback is not a function, or `topic` is not a string.
    */
   readonly listen: (listener: (event: Event) => unknown, options?: ListenOptions) => () => void;
   /**

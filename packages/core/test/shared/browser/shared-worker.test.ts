@@ -192,6 +192,31 @@ describe.runIf(process.platform === 'linux').each([
     await expect.poll(() => sockets.size, EVENTUALLY).toBe(0);
   });
 
+  it('H20: the worker takes over a topic, and keeps it when a tab closes', async () => {
+    const withTopics = CHAT.replace('publish, fail', 'onTopic, publish, fail').replace(
+      'socket.onclose',
+      "onTopic(({ topic, emit }) => emit(topic + ' from the ' + role)); socket.onclose",
+    );
+    const site = await serve({ page: { chat: withTopics }, worker: { chat: withTopics } });
+    const first = await browser.open(site.url);
+    await expectEcho(first);
+    const second = await browser.open(site.url);
+    await second.evaluate(() => {
+      chat('ada').listen((event) => heard.push(event), {
+        topic: 'a',
+        onGap: () => heard.push('gap'),
+      });
+    });
+    const heardBySecond = () => second.evaluate(() => heard);
+    await expect.poll(heardBySecond, EVENTUALLY).toEqual(['gap', 'a from the tab']);
+    site.workerGate.resolve();
+    const all = ['gap', 'a from the tab', 'gap', 'a from the worker'];
+    await expect.poll(heardBySecond, EVENTUALLY).toEqual(all);
+    await first.close();
+    await expectEcho(second);
+    expect(await heardBySecond()).toEqual(all);
+  });
+
   it("H14: the worker's events reach every tab", async () => {
     const withEvents = CHAT.replace('publish, fail', 'emit, publish, fail').replace(
       'socket.onclose',

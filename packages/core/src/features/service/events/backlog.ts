@@ -48,7 +48,7 @@ export function costOf(payload: Payload): number {
   return OVERHEAD_BYTES + sizeOfPayload(payload, MAX_BACKLOG_BYTES);
 }
 
-const MAX_BACKLOG_BYTES = 32 * 1024 * 1024;
+export const MAX_BACKLOG_BYTES = 32 * 1024 * 1024;
 const MAX_COST_BYTES = 1024 * 1024;
 /** Limits a backlog to 65,536 tiny events, which is well below what makes a session restart. */
 const OVERHEAD_BYTES = 512;

@@ -1,6 +1,9 @@
 import { Delegate, findMethod, type Method } from '../delegate.ts';
 import type { Methods } from '../types.ts';
 
+/** Methods that a service has in addition to its factory's, by name. A delegate brings its own. */
+export type BuiltIns = ReadonlyMap<string, Method>;
+
 /** The result of one successful run of a service's factory. */
 export class Activation {
   readonly id: number;
@@ -8,18 +11,20 @@ export class Activation {
   /** Runs the methods, unless they run on this thread. */
   readonly delegate: Delegate | undefined;
   readonly #methods: Methods;
+  readonly #builtIns: BuiltIns | undefined;
   /** How many more quick runs each method needs before its replies are batched. */
   readonly #probation = new Map<string, number>();
 
-  constructor(id: number, epoch: number, methods: Methods) {
+  constructor(id: number, epoch: number, methods: Methods, builtIns: BuiltIns | undefined) {
     this.id = id;
     this.epoch = epoch;
     this.#methods = methods;
+    this.#builtIns = builtIns;
     this.delegate = methods instanceof Delegate ? methods : undefined;
   }
 
   method(name: string, operation: string): Method {
-    return findMethod(this.#methods, name, operation);
+    return this.#builtIns?.get(name) ?? findMethod(this.#methods, name, operation);
   }
 
   /** Whether a method has been so consistently quick that finished replies may wait for it. */

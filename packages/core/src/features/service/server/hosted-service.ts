@@ -9,12 +9,13 @@ import type { FailureKind, StatusBody, StatusMessage } from '../protocol/message
 import type { Payload } from '../protocol/payload.ts';
 import { packError } from '../protocol/remote-error.ts';
 import type { Methods, ServiceFactory } from '../types.ts';
-import { Activation } from './activation.ts';
+import { Activation, type BuiltIns } from './activation.ts';
 import { runFactory } from './factory-run.ts';
 
 export interface ServiceDefinition {
   readonly name: string;
   readonly factory: ServiceFactory<Methods>;
+  readonly builtIns: BuiltIns | undefined;
   openTimeoutMs(): number;
 }
 
@@ -289,7 +290,8 @@ export class HostedService {
   }
 
   #onOpened(term: LeadTerm, methods: Methods): void {
-    this.activation = new Activation(this.#owner.nextActivationId(), term.epoch, methods);
+    const id = this.#owner.nextActivationId();
+    this.activation = new Activation(id, term.epoch, methods, this.#definition.builtIns);
     this.#openedAt = this.#now;
     this.#turn = null;
     this.#hasRecovered = this.#failures > 0;

@@ -5,6 +5,7 @@ import { cloneValue, findMethod, methodsOf, toPostedError } from '../../service/
 import type { CallScope } from '../../service/index.ts';
 import { shouldRetry } from '../fail-options.ts';
 import { resourceError } from '../resource-error.ts';
+import { TOPIC_METHOD, Topics } from '../topics/topics.ts';
 import type { FactoryResult, FailOptions, SharedFactory } from '../types.ts';
 import { watchdogOf } from '../watchdog.ts';
 import {
@@ -76,6 +77,7 @@ class WorkerServer {
   readonly #scopes = new Map<string, { controller: AbortController; scope: CallScope }>();
   #name = '';
   #methods: object = {};
+  #topics: Topics | undefined;
   /** What the factory's cleanup function has returned. */
   #cleanup: unknown;
   /** The first message is being handled. An `abort` must not overtake its call in a batch. */
@@ -109,7 +111,7 @@ class WorkerServer {
     }
   }
 
-  async #open({ name, cluster, key, epoch, previous }: OpenMessage): Promise<void> {
+  async #open({ name, cluster, key, epoch, previous, openTimeoutMs }: OpenMessage): Promise<void> {
     const { signal } = this.#lifetime;
     // A value that cannot be cloned is sent in part only if it is the `cause` of an error.
     const pack = (error: unknown) => toPostedError(resourceError(name, error), name);
@@ -133,14 +135,16 @@ class WorkerServer {
         onBlocked: (isBlocked) => this.#page.post({ type: isBlocked ? 'blocked' : 'unblocked' }),
       });
       const { publish, emit } = this.#page;
+      this.#topics = new Topics({ name, openTimeoutMs, signal, clock: CLOCK });
+      const { onTopic } = this.#topics;
       const context = {
-        ...{ key, epoch, previous, signal, publish, emit, fail },
+        ...{ key, epoch, previous, signal, publish, emit, onTopic, fail },
         sleep: (ms: number) => sleep(CLOCK, ms, signal),
         resumed: () => this.#page.post({ type: 'resumed' }),
       };
       const result = await this.#factory({
         ...context,
-        watchdog: watchdogOf(context, performance),
+        watchdog: watchdogOf(context, CLOCK),
       });
       const hasCleanup = typeof result === 'function';
       const cleanUp = (): void => {
@@ -184,7 +188,10 @@ class WorkerServer {
     };
     this.#calls.set(id, running);
     return this.#takeTurn(id, running, async () => {
-      const result = findMethod(this.#methods, method, operation)(input, context);
+      const result =
+        method === TOPIC_METHOD
+          ? this.#topics?.read(input)
+          : findMethod(this.#methods, method, operation)(input, context);
       // Until this turn ends, an earlier call can resume and block, and this one would get the blame.
       if (result instanceof Promise && this.#calls.size > 1)
         this.#page.post({ type: 'returned', id });
@@ -292,7 +299,9 @@ class WorkerServer {
 
 /** Browsers do not throttle the timers of a worker. */
 const CLOCK = {
+  now: () => performance.now(),
   wallNow: () => Date.now(),
+  random: () => Math.random(),
   alarm(callback: () => void, delayMs: number) {
     const timer = setTimeout(callback, delayMs);
     return () => clearTimeout(timer);

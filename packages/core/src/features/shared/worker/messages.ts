@@ -8,6 +8,7 @@ export interface OpenMessage {
   key: string;
   epoch: number;
   previous: unknown;
+  openTimeoutMs: number;
 }
 
 export interface CallMessage {

@@ -163,14 +163,15 @@ export class WorkerHost extends Delegate {
   }
 
   #onMessage(message: WorkerMessage): void {
-    const { name, cluster, key, epoch, previous, publish, emit, fail } = this.#context;
+    const { name, cluster, key, epoch, previous, openTimeoutMs } = this.#context;
+    const { publish, emit, fail } = this.#context;
     this.#turns.onMessage();
     switch (message.type) {
       case 'hello':
         this.#timer?.cancel();
         this.#loaded.resolve();
         this.#mayEmit = true;
-        return this.#post({ type: 'open', name, cluster, key, epoch, previous });
+        return this.#post({ type: 'open', name, cluster, key, epoch, previous, openTimeoutMs });
       case 'opened':
         this.#hasOpened = true;
         this.#hasCleanup = message.hasCleanup;

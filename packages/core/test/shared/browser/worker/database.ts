@@ -45,13 +45,20 @@ function rowsOf(count: number): { id: number; name: string }[] {
 }
 
 export default expose(async (context: SharedContext<number>) => {
-  const { key, previous, publish, emit, fail, resumed, watchdog } = context;
+  const { key, previous, publish, emit, fail, resumed, watchdog, onTopic } = context;
   if (key !== 'silent') resumed();
   else if (previous === 0) {
     publish(1);
     watchdog(300);
   }
   emit('hello');
+  onTopic(async ({ topic, emit, signal }) => {
+    record(`join-${topic}`);
+    signal.onabort = () => record(`leave-${topic}`);
+    if (topic === 'secret') throw new Error('Forbidden');
+    emit(`welcome to ${topic}`);
+    await new Promise((resolve) => setTimeout(resolve, 100));
+  });
   if (key === 'cleanup') return cleanUp as never;
   record('open', key === 'migration' ? 8000 : 0);
   if (key === 'lingering') await holdFile(key, 200);

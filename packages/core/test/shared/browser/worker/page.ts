@@ -54,14 +54,28 @@ function settle(call: Promise<unknown>): Promise<unknown> {
 const channel = new BroadcastChannel('hang');
 let duringHang: Promise<unknown> | undefined;
 
+/** By topic: events, `'gap'`, and the message of each error's cause. */
+const topics: Record<string, unknown[]> = {};
+
 const page = {
   db,
+  topics,
   heard,
   traffic,
   parcels,
   withLeader,
   settle,
   plain: shared('plain', () => ({ ping: () => 'pong' })),
+
+  follow(topic: string): void {
+    const list: unknown[] = [];
+    topics[topic] = list;
+    db.listen((event) => list.push(event), {
+      topic,
+      onGap: () => list.push('gap'),
+      onError: ({ cause }) => list.push(Object(cause).message),
+    });
+  },
 
   /** Makes many quick calls, after which the worker receives large batches. */
   async warmUp(): Promise<void> {

@@ -476,6 +476,23 @@ describe.runIf(process.platform === 'linux').each([
     expect(await tab.evaluate(() => page.heard)).toEqual(['hello', ...delivered, 'gap', '1']);
   });
 
+  it('H20: the worker subscribes once per topic, and so does the next one', async () => {
+    const [first, second, third] = [await open('t'), await open('t'), await open('t')];
+    const heard = (tab: TestTab) => expect.poll(() => tab.evaluate(() => page.topics), EVENTUALLY);
+    const requests = (topic: string) => events.filter((event) => `${event}`.endsWith(`-${topic}`));
+    await second.evaluate(() => page.follow('a'));
+    await heard(second).toEqual({ a: ['gap', 'welcome to a'] });
+    await third.evaluate(() => ['a', 'b'].forEach(page.follow));
+    await heard(third).toEqual({ a: ['gap'], b: ['gap', 'welcome to b'] });
+    await third.close();
+    await expect.poll(() => requests('b'), EVENTUALLY).toEqual(['join-b', 'leave-b']);
+    expect(requests('a')).toEqual(['join-a']);
+    await first.close();
+    await heard(second).toEqual({ a: ['gap', 'welcome to a', 'gap', 'welcome to a'] });
+    await second.evaluate(() => page.follow('secret'));
+    await heard(second).toMatchObject({ secret: expect.arrayContaining(['Forbidden']) });
+  });
+
   it('H17: with preferVisible, a hidden leader hands over to the visible tab', async () => {
     await open('visible');
     const front = await open('visible');

@@ -1,0 +1,65 @@
+import type { Clock } from '../../../base/clock.ts';
+import type { DoyenError } from '../../../base/error.ts';
+import { pause } from '../../../base/promise.ts';
+import { RestartBackoff } from '../../../node/restart-backoff.ts';
+import { fromPostedError } from '../../service/delegate.ts';
+import { type Listener, Outcome, type Route } from '../../service/handle.ts';
+import { resourceError } from '../resource-error.ts';
+import type { TopicItem } from './reader.ts';
+import { TOPIC_METHOD } from './topics.ts';
+
+/** Receives one topic. Its callbacks must not throw. */
+export interface TopicListener extends Listener {
+  readonly topic: string;
+  /** Aborts when the listener stops. */
+  readonly signal: AbortSignal;
+  readonly onError: ((error: DoyenError) => void) | undefined;
+}
+
+/**
+ * Passes a topic's stream to one listener. The stream starts again on each new connection, and there its
+ * first item is a gap or an error, so nothing else has to notice a reconnect or a failover.
+ *
+ * @param node - This node's clock, and whether it is leaving.
+ */
+export async function readTopic(
+  route: Route,
+  listener: TopicListener,
+  node: { readonly clock: Clock & { random(): number }; isLeaving(): boolean },
+): Promise<void> {
+  const { topic, signal } = listener;
+  const operation = `${route.name}.listen()`;
+  const backoff = new RestartBackoff();
+  const isWanted = () => !signal.aborted && !node.isLeaving();
+  /** A topic that stays refused fails every 10 s, which would fill the console. */
+  let logged: string | undefined;
+  const report = (cause: unknown): void => {
+    const error = resourceError(route.name, cause);
+    if (listener.onError) listener.onError(error);
+    else if (error.message !== logged) console.warn('[doyen]', error);
+    logged = error.message;
+  };
+  while (isWanted()) {
+    const outcome = new Outcome(operation);
+    // `onRestart` makes the stream follow the leader, and outlast outages.
+    const options = { signal, timeoutMs: Infinity, onRestart: () => undefined };
+    const startedAt = node.clock.now();
+    try {
+      route.call({ method: TOPIC_METHOD, args: [topic, options], scope: null, outcome });
+      for await (const item of outcome.result as AsyncIterable<TopicItem>) {
+        if (item.type === 'event') listener.onEvent(item.event);
+        else if (item.type === 'error') report(fromPostedError(item.error, operation));
+        else {
+          logged = undefined;
+          listener.onGap();
+        }
+      }
+    } catch (error) {
+      // The stream itself has failed, for example because its handler blocked a worker.
+      if (!isWanted()) return;
+      report(error);
+    }
+    backoff.onRunEnded(node.clock.now() - startedAt);
+    await pause(node.clock, backoff.nextDelayMs(node.clock.random()));
+  }
+}

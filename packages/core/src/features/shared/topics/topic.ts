@@ -1,0 +1,135 @@
+import type { Clock } from '../../../base/clock.ts';
+import { DoyenError } from '../../../base/error.ts';
+import { describeThrown } from '../../../base/thrown.ts';
+import { formatDuration, formatValue } from '../../../base/validation.ts';
+import { RestartBackoff } from '../../../node/restart-backoff.ts';
+import { cloneValue, MAX_BACKLOG_BYTES, methodsOf, toPostedError } from '../../service/delegate.ts';
+import type { TopicHandler } from '../types.ts';
+import { type Entry, entryOf, Reader } from './reader.ts';
+
+/** What topics need from one run of a factory, in a page or a worker. */
+export interface TopicHost {
+  /** The resource's name. */
+  readonly name: string;
+  readonly openTimeoutMs: number;
+  readonly signal: AbortSignal;
+  readonly clock: Pick<Clock, 'now' | 'alarm'> & { random(): number };
+}
+
+/** `failed` waits for the next run. Only a `live` topic ends as soon as it has no readers. */
+type State =
+  | { readonly type: 'subscribing'; readonly held: Entry[]; heldCost: number }
+  | { readonly type: 'live'; readonly since: number }
+  | { readonly type: 'failed'; readonly entry: Entry };
+
+/** One topic on the leader. It runs the handler once for all readers, and again after a failure (H20). */
+export class Topic {
+  readonly #topic: string;
+  readonly #host: TopicHost;
+  readonly #handler: TopicHandler<unknown>;
+  readonly #onClose: () => void;
+  readonly #readers = new Set<Reader>();
+  readonly #backoff = new RestartBackoff();
+  /** `undefined` before the first run. */
+  #state: State | undefined;
+  /** The latest run's. Whatever ends that run aborts it. */
+  #controller: AbortController | undefined;
+  /** The deadline while subscribing, and the backoff after a failure. */
+  #cancelAlarm: (() => void) | undefined;
+
+  constructor(topic: string, host: TopicHost, handler: TopicHandler<unknown>, onClose: () => void) {
+    this.#topic = topic;
+    this.#host = host;
+    this.#handler = handler;
+    this.#onClose = onClose;
+  }
+
+  read(): Reader {
+    const reader: Reader = new Reader({
+      onCaughtUp: () => this.#greet(reader),
+      onClose: () => {
+        this.#readers.delete(reader);
+        // While subscribing, the handler's leave could overtake its join, and the server would keep it.
+        if (this.#state?.type === 'live') this.#closeIfUnread();
+      },
+    });
+    this.#readers.add(reader);
+    if (this.#state) this.#greet(reader);
+    else void this.#run();
+    return reader;
+  }
+
+  close(reason: unknown): void {
+    this.#cancelAlarm?.();
+    this.#onClose();
+    this.#controller?.abort(reason);
+  }
+
+  /** Tells a reader that has missed the last change of state. */
+  #greet(reader: Reader): void {
+    if (this.#state?.type === 'live') reader.push(entryOf({ type: 'gap' }));
+    else if (this.#state?.type === 'failed') reader.push(this.#state.entry);
+  }
+
+  async #run(): Promise<void> {
+    const { clock, openTimeoutMs } = this.#host;
+    const held: Entry[] = [];
+    this.#controller = new AbortController();
+    this.#state = { type: 'subscribing', held, heldCost: 0 };
+    // Each callback checks this run's signal, or a late one would affect the run that replaced it.
+    const { signal } = this.#controller;
+    const fail = (error: unknown) => void (signal.aborted || this.#fail(error));
+    const emit = (event: unknown) => void (signal.aborted || this.#emit(event));
+    this.#cancelAlarm = clock.alarm(() => {
+      const message = `its onTopic() handler did not resolve within ${formatDuration(openTimeoutMs)}. Resolve it once the server has confirmed the subscription, or raise openTimeoutMs.`;
+      fail(new DoyenError('timeout', message));
+    }, openTimeoutMs);
+    try {
+      methodsOf(await this.#handler({ topic: this.#topic, emit, fail, signal }), signal);
+    } catch (error) {
+      fail(error);
+    }
+    if (signal.aborted) return;
+    this.#cancelAlarm();
+    this.#state = { type: 'live', since: clock.now() };
+    for (const entry of [entryOf({ type: 'gap' }), ...held.splice(0)]) this.#broadcast(entry);
+    this.#closeIfUnread();
+  }
+
+  #emit(event: unknown): void {
+    const entry = entryOf({ type: 'event', event: cloneValue(event, 'emit()', 'event') });
+    const state = this.#state;
+    if (state?.type !== 'subscribing') return this.#broadcast(entry);
+    // The oldest go, so that those after the gap have no hole.
+    while (state.heldCost > MAX_BACKLOG_BYTES / 2) state.heldCost -= state.held.shift()?.cost ?? 0;
+    state.held.push(entry);
+    state.heldCost += entry.cost;
+  }
+
+  #fail(cause: unknown): void {
+    const { name, clock } = this.#host;
+    const code = cause instanceof DoyenError ? cause.code : 'resource-failed';
+    const message = `Topic ${formatValue(this.#topic)} of shared(${formatValue(name)}) failed: ${describeThrown(cause)}`;
+    const error = new DoyenError(code, message, { cause });
+    const entry = entryOf({ type: 'error', error: toPostedError(error, `${name}.listen()`) });
+    if (this.#state?.type === 'live') this.#backoff.onRunEnded(clock.now() - this.#state.since);
+    this.#state = { type: 'failed', entry };
+    this.#broadcast(entry);
+    this.#cancelAlarm?.();
+    this.#cancelAlarm = clock.alarm(
+      () => (this.#readers.size > 0 ? void this.#run() : this.close(error)),
+      this.#backoff.nextDelayMs(clock.random()),
+    );
+    // Last, because an abort listener may close the whole resource, which must cancel the alarm.
+    this.#controller?.abort(error);
+  }
+
+  #broadcast(entry: Entry): void {
+    for (const reader of this.#readers) reader.push(entry);
+  }
+
+  #closeIfUnread(): void {
+    if (this.#readers.size === 0)
+      this.close(new DoyenError('canceled', "The topic's last listener has stopped."));
+  }
+}
