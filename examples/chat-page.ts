@@ -1,21 +1,21 @@
-// The page of the WebSocket and socket.io chats.
-import { attempt, element, listItem, showLogin, showStatus, user } from './page.ts';
-import type * as Chat from './websocket/chat.ts';
+// The page of the WebSocket and socket.io chats, apart from its list.
+import type { Draft } from './chat-room.ts';
+import { attempt, element, showLogin, showStatus } from './page.ts';
 
-export function showChat({ chat, messages }: typeof Chat): void {
-  const topic = new URLSearchParams(location.search).get('topic') ?? 'general';
+type Chat = Parameters<typeof showLogin>[0] & { api: { send(draft: Draft): Promise<unknown> } };
+
+export const topic = new URLSearchParams(location.search).get('topic') ?? 'general';
+
+export function showChat(chat: Chat): void {
   const input = element<HTMLInputElement>('input');
   element('#topic').textContent = `#${topic}`;
-  chat(user).subscribe(showStatus);
-  showLogin(chat(user));
-  attempt(async () => {
-    for await (const { text } of messages(user, topic)) element('#list').append(listItem(text));
-  });
+  chat.subscribe(showStatus);
+  showLogin(chat);
 
   element('form').onsubmit = (event) => {
     event.preventDefault();
     attempt(async () => {
-      await chat(user).api.send({ topic, text: input.value });
+      await chat.api.send({ topic, text: input.value });
       input.value = '';
     });
   };

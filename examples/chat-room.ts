@@ -21,6 +21,10 @@ export interface Cursor {
 export class ChatRoom {
   /** Whose login the cookie is. */
   user = 'ada';
+  /** Whether the user may read a topic. */
+  mayRead = async (_topic: string) => true;
+  /** Called with each new message, whatever its topic. */
+  onPost: ((message: Message) => void) | undefined;
   readonly #history = new Map<string, Message>();
   readonly #readers = new Set<{ topic: string; deliver: (message: Message) => void }>();
   #token: string | undefined;
@@ -30,6 +34,7 @@ export class ChatRoom {
     if (this.#history.has(id)) return;
     const message = { topic, text, seq: this.#history.size + 1 };
     this.#history.set(id, message);
+    this.onPost?.(message);
     for (const reader of this.#readers) if (reader.topic === topic) reader.deliver(message);
   }
 

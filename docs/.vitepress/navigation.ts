@@ -45,6 +45,7 @@ export const sidebar: DefaultTheme.Sidebar = {
     group('Socket recipes', 'guide', {
       chat: 'WebSocket with history',
       'socket-io': 'socket.io',
+      supabase: 'Supabase Realtime',
       graphql: 'GraphQL',
       sse: 'Server-sent events',
       mqtt: 'MQTT',

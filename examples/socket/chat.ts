@@ -1,9 +1,9 @@
-import { type CallContext, eventStream, type SharedContext, shared } from '@doyen/core/shared';
+import { type CallContext, type SharedContext, shared } from '@doyen/core/shared';
 import { io } from 'socket.io-client';
-import type { Cursor, Draft, Message } from '../chat-room.ts';
+import type { Draft, Message } from '../chat-room.ts';
 
 /** Runs in the leading tab only, once per connection. */
-async function connect({ key, fail, signal }: SharedContext) {
+async function connect({ key, onTopic, fail, signal }: SharedContext<undefined, Message>) {
   const socket = io({ query: { user: key }, transports: ['websocket'], reconnection: false });
   socket.on('connect_error', (error) => fail(error, { retry: error.message !== 'Unauthorized' }));
   socket.on('disconnect', (reason) => fail(new Error(reason))); // also when pings stop
@@ -13,22 +13,22 @@ async function connect({ key, fail, signal }: SharedContext) {
   };
   await new Promise<void>((resolve) => socket.once('connect', resolve));
 
-  let lastId = 0;
+  onTopic(async ({ topic, emit, signal }) => {
+    const onMessage = (message: Message) => message.topic === topic && emit(message);
+    socket.on('message', onMessage);
+    signal.onabort = () => socket.off('message', onMessage).emit('leave', topic);
+    if (!(await socket.emitWithAck('join', topic))) throw new Error('You may not read this room');
+  });
   return {
+    history: (topic: string): Promise<Message[]> => socket.emitWithAck('history', topic),
     send: (draft: Draft, { id }: CallContext) => socket.emitWithAck('send', id, draft),
-    read: (cursor: Cursor) =>
-      eventStream<Message>((emit) => {
-        const id = `subscription:${++lastId}`;
-        socket.on(id, emit).emit('subscribe', id, cursor);
-        return () => socket.off(id).emit('unsubscribe', id);
-      }),
   };
 }
 
-export const chat = shared('chat', connect, { keyed: true, idempotent: ['send'] });
+export const chat = shared('chat', connect, { keyed: true, idempotent: ['history', 'send'] });
 
-/** Yields each of a topic's messages once and in order, through outages, failovers and logins. */
-export function messages(user: string, topic: string) {
-  const resume = ({ seq }: Message) => ({ topic, after: seq });
-  return chat(user).api.read({ topic, after: 0 }, { resume });
+/** Passes a room's earlier and new messages to `merge`, until the returned function is called. */
+export function follow(user: string, topic: string, merge: (messages: Message[]) => void) {
+  const onGap = () => chat(user).api.history(topic).then(merge, console.error);
+  return chat(user).listen((message) => merge([message]), { topic, onGap });
 }

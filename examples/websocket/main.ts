@@ -1,4 +1,8 @@
-import { showChat } from '../chat-page.ts';
+import { showChat, topic } from '../chat-page.ts';
+import { attempt, element, listItem, user } from '../page.ts';
 import { chat, messages } from './chat.ts';
 
-showChat({ chat, messages });
+showChat(chat(user));
+attempt(async () => {
+  for await (const { text } of messages(user, topic)) element('#list').append(listItem(text));
+});

@@ -4,6 +4,7 @@ import { ChatRoom } from '../../chat-room.ts';
 import { serve } from '../../serve.mjs';
 import { FAULTS, PATIENTLY, Tabs } from '../../tabs.ts';
 import { createBackend } from '../server.ts';
+import { subscriptionsOf } from './subscriptions.ts';
 
 const room = new ChatRoom();
 const server = createBackend(room);
@@ -25,9 +26,7 @@ function post(): void {
 const expectMessages = (page: Page, texts = posted) =>
   expect.poll(() => page.locator('li').allTextContents(), PATIENTLY).toEqual(texts);
 const expectOneSocket = (topics: string[]) =>
-  expect
-    .poll(() => [server.io.sockets.sockets.size, room.subscriptions], PATIENTLY)
-    .toEqual([1, topics]);
+  expect.poll(() => subscriptionsOf(server.io), PATIENTLY).toEqual([topics]);
 
 it('each tab receives only its topic, and unsubscribes when it closes', async () => {
   const [general] = (await tabs.open(1)) as [Page];
@@ -44,7 +43,7 @@ it('each tab receives only its topic, and unsubscribes when it closes', async ()
 
 it.each(FAULTS)('no message is lost or repeated when the leader %s', async (fault) => {
   const [leader, sender, reader] = await tabs.trio();
-  await expectOneSocket(['general', 'general', 'general']);
+  await expectOneSocket(['general']);
   // Store the next message without acknowledging it, so that the next leader must send it again.
   for (const socket of server.io.sockets.sockets.values()) {
     socket.removeAllListeners('send').on('send', (id, draft) => room.post(id, draft));
@@ -64,7 +63,7 @@ it.each(FAULTS)('no message is lost or repeated when the leader %s', async (faul
   post();
   const survivors = [leader, sender, reader].filter((page) => !page.isClosed());
   for (const page of survivors) await expectMessages(page);
-  await expectOneSocket(survivors.map(() => 'general'));
+  await expectOneSocket(['general']);
 });
 
 it('a message is sent again, and stored once, if the connection drops before its acknowledgment', async () => {

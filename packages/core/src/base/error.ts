@@ -21,7 +21,7 @@ import type { FailureCode, TermEndReason } from './reasons.ts';
  * - `interrupted`: the leader or its resource was lost during a call, which may have run. Retry if idempotent.
  * - `timeout`: no leader answered in time, but the call may have run. Raise `timeoutMs`, or
  *   `openTimeoutMs` if the message names a factory.
- * - `not-found`: the leader lacks the service or the method. Define it on every candidate, and check for
+ * - `not-found`: the leader lacks the service, the method or an `onTopic()` handler. Define it on every candidate, and check for
  *   mixed app versions.
  * - `service-closed`: the `signal` passed to `service()` aborted. Call `service()` again.
  * - `canceled`: the caller stopped waiting or disappeared, or its `withLeader()` callback ended. Stop the

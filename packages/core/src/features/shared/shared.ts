@@ -32,6 +32,8 @@ type AnyOptions = SharedOptions<Record<string, unknown>, unknown, boolean>;
  * - `@microsoft/fetch-event-source`: `openWhenHidden: true`
  * - Electric's `ShapeStream`: `runtimeVisibility: { subscribe: () => () => {} }`
  * - TanStack Query's `refetchInterval`: `refetchIntervalInBackground: true` and `retry: false`
+ * - RxDB's replication: `toggleOnDocumentVisible: false`
+ * - Supabase's auth client: use `preferVisible`
  *
  * @param name - Identifies the resource within the origin.
  * @param factory - Opens the resource in the leading tab, and may return methods.

@@ -45,8 +45,8 @@ export interface SharedContext<Value = undefined, Event = unknown> {
    * @throws TypeError if `handler` is not a function; {@link DoyenError} `invalid-state` on a second call.
    * @example
    * onTopic(async ({ topic, emit, signal }) => {
-   *   socket.on(topic, emit);
-   *   signal.onabort = () => socket.off(topic).emit('leave', topic);
+   *   socket.on(`room:${topic}`, emit);
+   *   signal.onabort = () => socket.off(`room:${topic}`).emit('leave', topic);
    *   await socket.emitWithAck('join', topic);
    * });
    */

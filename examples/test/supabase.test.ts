@@ -1,0 +1,125 @@
+// Runs the guide's recipe with Supabase's real client. The server speaks the part of Phoenix's protocol that it uses.
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
+import type { Page } from 'playwright-core';
+import { afterAll, expect, it } from 'vitest';
+import { type WebSocket, WebSocketServer } from 'ws';
+import { readSnippet } from '../../test-support/snippet.mjs';
+import { PATIENTLY, Tabs } from '../tabs.ts';
+
+const SCOPE = `
+  const [url, anonKey, userId] = [location.origin, 'anon', 'ada'];
+  globalThis.heard = [];
+  const render = ({ text }) => heard.push(text);
+  const refetch = () => heard.push('gap');`;
+const RECIPE = readSnippet('docs/guide/supabase.md', 'createClient(').replace(
+  "'general'",
+  'location.search.slice(1)',
+);
+const STATUS = `
+  globalThis.resource = live(userId);
+  resource.subscribe(({ status }) => (document.body.dataset.status = status));`;
+
+const { outputFiles } = await build({
+  stdin: {
+    contents: `${SCOPE}\n${RECIPE}\n${STATUS}`,
+    loader: 'ts',
+    resolveDir: fileURLToPath(new URL('../../docs', import.meta.url)),
+  },
+  bundle: true,
+  write: false,
+  format: 'esm',
+  conditions: ['doyen-source'],
+});
+const server = createServer(({ url }, response) => {
+  const isScript = url === '/main.js';
+  response.setHeader('content-type', isScript ? 'text/javascript' : 'text/html');
+  response.end(
+    isScript ? outputFiles[0]?.text : '<body>Chat<script type="module" src="/main.js"></script>',
+  );
+});
+
+/** For each connection, the join reference of each channel. */
+const connections = new Map<WebSocket, Map<string, string>>();
+const refused = new Set<string>();
+let isDown = false;
+new WebSocketServer({ server, verifyClient: () => !isDown }).on('connection', (socket) => {
+  const channels = new Map<string, string>();
+  connections.set(socket, channels);
+  socket.on('close', () => connections.delete(socket));
+  socket.on('message', (data) => {
+    const [joinRef, ref, topic, event] = JSON.parse(String(data));
+    const isRefused = event === 'phx_join' && refused.has(topic);
+    if (event === 'phx_join' && !isRefused) channels.set(topic, joinRef);
+    if (event === 'phx_leave') channels.delete(topic);
+    const reply = isRefused
+      ? { status: 'error', response: { reason: 'Unauthorized' } }
+      : { status: 'ok', response: {} };
+    socket.send(JSON.stringify([joinRef, ref, topic, 'phx_reply', reply]));
+  });
+});
+await once(server.listen(0, '127.0.0.1'), 'listening');
+const tabs = await Tabs.launch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
+afterAll(async () => {
+  await tabs.close();
+  server.close().closeAllConnections();
+});
+
+function broadcast(name: string, text: string): void {
+  const topic = `realtime:${name}`;
+  const payload = { type: 'broadcast', event: 'message', payload: { text } };
+  for (const [socket, channels] of connections)
+    if (channels.has(topic)) socket.send(JSON.stringify([null, null, topic, 'broadcast', payload]));
+}
+
+const open = async (topic: string) => (await tabs.open(1, `?${topic}`))[0] as Page;
+const expectHeard = (page: Page, ...heard: string[]) =>
+  expect.poll(() => page.evaluate('heard'), PATIENTLY).toEqual(heard);
+const expectOneSocket = (...names: string[]) =>
+  expect
+    .poll(() => [...connections.values()].map((channels) => [...channels.keys()].sort()), PATIENTLY)
+    .toEqual([names.map((name) => `realtime:${name}`)]);
+
+it('tabs get their own channels through an outage, a failover and a refusal', async () => {
+  const [leader, a, b] = [await open('a'), await open('a'), await open('b')];
+  await expectOneSocket('a', 'b');
+  for (const page of [leader, a, b]) await expectHeard(page, 'gap');
+  broadcast('a', 'a1');
+  broadcast('b', 'b1');
+  await expectHeard(a, 'gap', 'a1');
+  await expectHeard(b, 'gap', 'b1');
+
+  isDown = true;
+  const logged = a.waitForEvent('console', (message) => message.text().includes('Topic "a"'));
+  for (const socket of connections.keys()) socket.terminate();
+  await logged;
+  await a.waitForTimeout(3000);
+  isDown = false;
+  await expectHeard(a, 'gap', 'a1', 'gap');
+  await expectHeard(b, 'gap', 'b1', 'gap');
+
+  await leader.close();
+  await expectHeard(a, 'gap', 'a1', 'gap', 'gap');
+  await b.close();
+  await expectOneSocket('a');
+
+  refused.add('realtime:c');
+  const c = await open('c');
+  await c.waitForTimeout(1000);
+  await expectHeard(c);
+  refused.clear();
+  await expectHeard(c, 'gap');
+  await expectOneSocket('a', 'c');
+  broadcast('a', 'a2');
+  await expectHeard(a, 'gap', 'a1', 'gap', 'gap', 'a2');
+
+  // Reopening leaves each channel and joins it again, on the client that is still leaving.
+  await c.evaluate('resource.reopen({ force: true })');
+  await expectHeard(c, 'gap', 'gap');
+  await expectOneSocket('a', 'c');
+  broadcast('c', 'c1');
+  await expectHeard(c, 'gap', 'gap', 'c1');
+});
