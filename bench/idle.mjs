@@ -10,6 +10,8 @@ const SETUPS = {
   lock: 'a bare Web Lock',
   job: 'one cluster',
   resources: 'ten `shared()` resources',
+  topic: 'one topic',
+  topics: 'a hundred topics',
   room: 'one room',
 };
 const FULL = { runs: 3, tabCount: 10, settleMs: 15_000, windowMs: 30_000 };

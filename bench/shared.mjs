@@ -136,6 +136,7 @@ async function printEvents(openTab, { runs, events }) {
   }
   const rows = [
     { label: '`emit()`', sender: 'doyen', times: [[], []] },
+    { label: "a topic's `emit()`", sender: 'topic', times: [[], []] },
     { label: 'bare BroadcastChannel', sender: 'channel', times: [[], []] },
   ];
   for (let turn = 0; turn < runs; turn += 1) {

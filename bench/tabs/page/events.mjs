@@ -5,20 +5,27 @@ const OPTIONS = { hangTimeoutMs: 60_000 };
 const channel = new BroadcastChannel('events');
 let onEvent = () => undefined;
 let emit;
+let emitOnTopic;
 
 const feed = shared(
   'events',
   (context) => {
     ({ emit } = context);
-    return { ping: () => undefined };
+    context.onTopic((run) => {
+      emitOnTopic = run.emit;
+    });
   },
   OPTIONS,
 );
 feed.listen((event) => onEvent(event));
+const subscribed = new Promise((onGap) => {
+  feed.listen((event) => onEvent(event), { topic: 'general', onGap });
+});
 channel.onmessage = ({ data }) => onEvent(data);
 
 const SENDERS = {
   doyen: (event) => emit(event),
+  topic: (event) => emitOnTopic(event),
   channel(event) {
     channel.postMessage(event);
     onEvent(event);
@@ -26,7 +33,7 @@ const SENDERS = {
 };
 
 globalThis.bench = {
-  open: () => feed.api.ping(),
+  open: () => subscribed,
 
   /** Starts counting. `done` resolves to the time at which the last event has arrived. */
   expect(count) {

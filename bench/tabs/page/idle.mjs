@@ -19,6 +19,8 @@ globalThis.bench = {
       await resource.api.ping();
     }
   },
+  topic: () => listenTo(1),
+  topics: () => listenTo(100),
   async room() {
     const actions = {
       visit(draft) {
@@ -29,3 +31,10 @@ globalThis.bench = {
     await room.actions.visit();
   },
 };
+
+function listenTo(length) {
+  const { listen } = shared('topics', ({ onTopic }) => onTopic(() => undefined));
+  const subscribe = (_, index) =>
+    new Promise((onGap) => listen(() => undefined, { topic: `room ${index}`, onGap }));
+  return Promise.all(Array.from({ length }, subscribe));
+}
