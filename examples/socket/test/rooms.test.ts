@@ -43,7 +43,7 @@ async function open(topic: string): Promise<Page> {
       onError: (error) => heard.push(error.cause.message),
     });
   })`);
-  await expect.poll(() => page.evaluate(() => heard.length), PATIENTLY).toBeGreaterThan(0);
+  await page.waitForFunction(() => heard.length > 0);
   return page;
 }
 
