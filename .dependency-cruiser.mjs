@@ -2,7 +2,7 @@
 
 const CORE = '^packages/core/src/';
 const MACHINE = `${CORE}engines/mesh/machine/`;
-const ROOM_WORKER = '^packages/room/src/cloudflare/';
+const ROOM_SERVER = '^packages/room/src/(server|cloudflare|node)/';
 
 /** The machine's layers, lowest first. Files outside them, such as machine.ts, may import any layer. */
 const MACHINE_LAYERS = [
@@ -53,14 +53,14 @@ const rules = [
 
   ...folders('package', '^packages/', ['core/'], { webrtc: ['signaling/'], room: ['webrtc/'] }),
   {
-    name: 'room-worker-imports-no-page-code',
-    from: { path: ROOM_WORKER },
-    to: { path: '^packages/(room|webrtc)/', pathNot: ROOM_WORKER },
+    name: 'room-server-imports-no-page-code-or-other-platform',
+    from: { path: ROOM_SERVER },
+    to: { path: '^packages/(room|webrtc)/', pathNot: '^packages/room/src/(server|$1)/' },
   },
   {
-    name: 'room-page-imports-no-worker-code',
-    from: { pathNot: ROOM_WORKER },
-    to: { path: ROOM_WORKER },
+    name: 'room-page-imports-no-server-code',
+    from: { pathNot: ROOM_SERVER },
+    to: { path: ROOM_SERVER },
   },
 
   ...folders('core', CORE, ['base/'], {

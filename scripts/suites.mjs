@@ -1,5 +1,6 @@
 // Defines the test suites for both `npm test` and vitest.config.ts. Loads before dependencies are installed.
 import { nats } from '../test-support/brokers/nats.mjs';
+import { postgres } from '../test-support/brokers/postgres.mjs';
 import { redis } from '../test-support/brokers/redis.mjs';
 import { chromium, firefox, webkit, xvfb } from './browsers.mjs';
 import { canCreateNamespaces, coturn, iproute2, nftables, python } from './network-programs.mjs';
@@ -95,7 +96,7 @@ export const PROJECTS = [
       'packages/core/test/transport/{combine,guide,memory}.test.ts',
       'packages/core/test/websocket/*.test.ts',
       'packages/react/test/**/*.test.ts',
-      'packages/room/test/*.test.ts',
+      'packages/room/test/{,node/}*.test.ts',
       'packages/signaling/test/{connections,metrics,node,options,permission,restart}.test.ts',
       'packages/webrtc/test/{,native/}*.test.ts',
       'scripts/test/{ci,command}.test.ts',
@@ -192,6 +193,21 @@ export const PROJECTS = [
       'packages/signaling/test/process.test.ts',
       'packages/room/test/access/access-redis.test.ts',
     ],
+  },
+  {
+    name: 'folder',
+    description: "every rule of a room's server, on Node with a folder",
+    seconds: 130,
+    isRealTime: true,
+    include: ['packages/room/test/node/folder-suite.test.ts'],
+  },
+  {
+    name: 'postgres',
+    description: 'rooms in PostgreSQL, with several instances',
+    seconds: 280,
+    isRealTime: true,
+    programs: [postgres],
+    include: ['packages/room/test/postgres/*.test.ts'],
   },
   {
     name: 'nats',

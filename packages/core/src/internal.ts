@@ -6,6 +6,7 @@
  */
 
 export * from './access/address.ts';
+export * from './access/http-server.ts';
 export * from './access/origins.ts';
 export * from './access/permission.ts';
 export * from './access/room-id.ts';
@@ -50,7 +51,7 @@ export {
 export { roomDouble } from './engines/mesh/room-double.ts';
 export { hasTabs } from './engines/tabs/test-double.ts';
 export { openPresence, type Presence, type PresenceEntry } from './features/presence/presence.ts';
-export { openAsRoom, whenCopiesLoaded } from './features/replicated/open-as-room.ts';
+export { isUsed, openAsRoom, whenCopiesLoaded } from './features/replicated/open-as-room.ts';
 export { instancePrefixOf } from './features/replicated/protocol/users.ts';
 export { shortHash } from './features/replicated/value/hash.ts';
 export { handOverService } from './features/service/hand-over.ts';
@@ -59,7 +60,9 @@ export { FaultWarnings } from './node/fault-warnings.ts';
 export { watchPage } from './platform/page-lifecycle.ts';
 export { isBrowser } from './platform/runtime.ts';
 export { Alarm } from './platform/worker-timer.ts';
+export { withJournals } from './store/checked-journal.ts';
 export type { DurableObjectStorage } from './store/durable-object-storage.ts';
+export { type Medium, storeOn } from './store/medium.ts';
 export { declareSecret } from './transport/declare-secret.ts';
 export { MAX_FRAME_BYTES, MAX_WHOLE_BYTES, peekFrame } from './transport/frames.ts';
 export type { SharedSecret } from './transport/proof.ts';

@@ -50,7 +50,7 @@ export interface RoomOptions<State, A extends Actions<State>, P = object>
    */
   readonly presence?: P;
   /**
-   * The URL of a Worker that serves `durableRoom()`, such as `wss://rooms.example`. Its Durable Object runs
+   * The URL of a `createRoomServer()` or a `durableRoom()` Worker, such as `wss://app.example/rooms`. It runs
    * the actions, saves the state before it confirms a call, and relays for browsers without WebRTC. It receives the `token`, and sees the
    * state, but not the `secret`. With `signaling` as well, devices carry on together while it is down, which
    * needs the server's `trustMembers`.
@@ -216,7 +216,7 @@ function joinCluster<State, A extends Actions<State>>(
     combine(
       // A process has no other tabs, and `broadcastChannel()` would advise it to use HTTPS to get Web Locks.
       ...(isBrowser() ? [tabsOf(user)] : []),
-      // Before WebRTC, so that the object counts as the room's first member (R24a).
+      // Before WebRTC, so that the server counts as the room's first member (R24a).
       ...(server === undefined ? [] : [roomServer({ ...network, ...access, server, user })]),
       ...(direct ? [direct] : []),
     );
@@ -240,7 +240,7 @@ function tabsOf(user: string | undefined): Transport {
 }
 
 const NO_SERVER =
-  "joinRoom(): pass signaling ('wss://signal.example/v1'), server (the URL of a durableRoom() Worker), or both.";
+  "joinRoom(): pass signaling ('wss://signal.example/v1'), server ('wss://app.example/rooms'), or both.";
 const NOT_JOINED = '[doyen] joinRoom(): the saved copy is shown, but joining has failed.';
 const NOT_SAVED =
   '[doyen] joinRoom(): the state is not saved in this process, because it has no IndexedDB. Pass an id and a store such as fileStore(), or persist: false to keep it in memory only.';

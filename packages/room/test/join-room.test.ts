@@ -100,3 +100,14 @@ test.each([{ cluster: 'other' }, { secret: createSecret() }, { user: 'bob' }])(
     expect([previous.node.state, room.value.count]).toEqual(['left', 0]);
   },
 );
+
+test('D2: a room without any server says what to pass', async () => {
+  const options = { cluster: 'list', initial: {}, actions: {} };
+  await expect(joinRoom(options)).rejects.toThrow(/pass signaling .* server .* or both/);
+  await expect(joinRoom({ ...options, server: 'https://a' })).rejects.toThrow(
+    'server must be a ws:',
+  );
+  await expect(joinRoom({ ...options, server: 'ws://a', secret: 'short' })).rejects.toThrow(
+    'truncated',
+  );
+});

@@ -42,7 +42,7 @@
  * - `migration-failed`: `migrate()` failed, so this member cannot use the state. Fix the `cause`.
  * - `outdated-version`: a newer member has migrated the state. Reload or upgrade this one.
  * - `awaiting-server`: this page cannot act until the room's `server` answers, because it has no copy or has a
- *   newer `version`. Check that the Worker is reachable and up to date.
+ *   newer `version`. Check that the server is reachable and up to date.
  * - `members-untrusted`: this page uses `signaling`, so peers can forge its calls, although the room's server expects to know who called.
  *   Remove `signaling` if actions check roles, and otherwise set `trustMembers: true` on the server.
  *

@@ -37,5 +37,5 @@ export interface Tiebreak {
 /** Largest `meta` of a member. */
 export const MAX_META_BYTES = 1024;
 
-/** The id of a room's Durable Object. It is a member, but not a person who is online or unreachable. */
+/** The id of a room's server. It is a member, but not a person who is online or unreachable. */
 export const SERVER_ID = 'doyen:server';

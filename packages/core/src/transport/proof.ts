@@ -23,7 +23,7 @@ export class SharedSecret {
   }
 
   /**
-   * Returns the key to a private room's Durable Object. The room's id is a hash of this key, so a
+   * Returns the key to a private room on its server. The room's id is a hash of this key, so a
    * signaling server, which sees only the id, cannot enter.
    */
   roomKey(cluster: string): string {

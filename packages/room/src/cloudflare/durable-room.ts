@@ -1,26 +1,9 @@
-import {
-  ANYTHING,
-  BOOLEAN,
-  checkOrigins,
-  checkRemoval,
-  checkRequired,
-  checkValue,
-  FUNCTION,
-  OBJECT,
-  ORIGINS,
-  type Rule,
-  type Rules,
-  withMethods,
-} from '@doyen/core/internal';
+import { checkValue, FUNCTION, withMethods } from '@doyen/core/internal';
 import type { Actions } from '@doyen/core/replicated';
+import { checkHostOptions, checkWho, ROOM_ID } from '../server/options.ts';
+import type { AnyOptions } from '../server/types.ts';
 import { RoomObject, route } from './room-object.ts';
-import type {
-  AnyOptions,
-  DurableRoom,
-  DurableRoomOptions,
-  ObjectContext,
-  RoomNamespace,
-} from './types.ts';
+import type { DurableRoom, DurableRoomOptions, ObjectContext, RoomNamespace } from './types.ts';
 
 /**
  * Creates the Durable Object class for rooms that pages enter with `joinRoom({ server })`.
@@ -52,8 +35,7 @@ export function durableRoom<Env, State extends object, A extends Actions<State>>
   return class extends RoomObject {
     constructor(ctx: ObjectContext, env: Env) {
       const given = options(env) as unknown as AnyOptions;
-      checkRequired(RULES, given, ['initial', 'actions', 'authorize'], 'durableRoom()');
-      checkOrigins(given.origins, 'durableRoom()');
+      checkHostOptions(given, 'durableRoom()');
       super(ctx, env, given);
     }
   };
@@ -85,14 +67,13 @@ export async function removeMembers(
   rooms: RoomNamespace,
   who: { readonly room: string; readonly user?: string },
 ): Promise<void> {
-  checkRequired({ room: ROOM_ID, user: ANYTHING }, who, ['room'], 'removeMembers()');
-  checkRemoval(who);
+  checkWho(who);
   await stubOf(rooms, who.room, 'removeMembers()').removeMembers(who.user);
 }
 
 /**
- * Deletes everything that a room's object has stored. Devices keep their copies, and the next one to
- * connect brings the room back, unless `authorize` refuses it.
+ * Deletes everything that a room's object has stored, and makes its open pages fail with `removed`. Devices keep
+ * their copies, and the next one to connect brings the room back, so deny it in `authorize` first.
  *
  * @param rooms - The namespace bound to the class from {@link durableRoom}.
  * @param room - The `room` that `authorize` received.
@@ -108,26 +89,3 @@ function stubOf(rooms: RoomNamespace, room: string, operation: string): RoomObje
   checkValue('rooms', rooms, { ...withMethods('idFromName', 'get'), expected }, operation);
   return rooms.get(rooms.idFromName(room)) as RoomObject;
 }
-
-/** Stricter than for signaling, because a cluster name such as a UUID would silently select another object. */
-const ROOM_ID: Rule = {
-  type: 'string',
-  expected: 'the room that authorize received, or roomIdOf(cluster)',
-  isMet: (room) => typeof room === 'string' && /^[\w-]{43}$/.test(room),
-};
-
-// `replicated()` checks the values of its own options.
-const RULES: Rules<AnyOptions> = {
-  initial: { expected: 'an object or an array', isMet: (value) => Object(value) === value },
-  actions: OBJECT,
-  overwrite: ANYTHING,
-  version: ANYTHING,
-  migrate: ANYTHING,
-  authorize: {
-    ...FUNCTION,
-    expected: 'a function that checks the token, or () => true to admit anyone',
-  },
-  trustMembers: BOOLEAN,
-  origins: ORIGINS,
-  onError: FUNCTION,
-};

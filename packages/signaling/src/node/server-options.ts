@@ -1,10 +1,10 @@
 import type { IncomingMessage } from 'node:http';
 import {
+  BASE_PATH,
   checkOptions,
   checkOrigins,
   FUNCTION,
   formatValue,
-  hasMethods,
   MAX_TIMER_MS,
   type Rule,
   type Rules,
@@ -34,14 +34,6 @@ export interface SignalingServerOptions extends AccessOptions {
   readonly backplane?: Backplane;
 }
 
-/** Options for `server.listen()`. */
-export interface ListenOptions {
-  /** @defaultValue 0, which picks a free port */
-  readonly port?: number;
-  /** @defaultValue '127.0.0.1' */
-  readonly host?: string;
-}
-
 /** Options for `server.close()`. */
 export interface CloseOptions {
   /**
@@ -59,28 +51,15 @@ export interface CloseOptions {
 
 const SERVER: Rules<SignalingServerOptions> = {
   ...ACCESS,
-  path: {
-    type: 'string',
-    expected: "'/segment' without a trailing slash",
-    isMet: (path) => typeof path === 'string' && /^(\/[A-Za-z0-9._~-]+)*$/.test(path),
-  },
+  path: BASE_PATH,
   address: FUNCTION,
   backplane: withMethods('publish', 'subscribe'),
-};
-
-const LISTEN: Rules<ListenOptions> = {
-  port: { type: 'number', expected: '0 to 65535', isMet: (port) => isWhole(port, 65_535) },
-  host: {
-    type: 'string',
-    expected: 'a host name or an address',
-    isMet: (host) => typeof host === 'string' && host !== '',
-  },
 };
 
 const DURATION: Rule = {
   type: 'number',
   expected: '0 or more milliseconds',
-  isMet: (ms) => isWhole(ms, MAX_TIMER_MS),
+  isMet: (ms) => Number.isSafeInteger(ms) && Number(ms) >= 0 && Number(ms) <= MAX_TIMER_MS,
 };
 
 const CLOSING: Rules<CloseOptions> = { spreadMs: DURATION, waitMs: DURATION };
@@ -100,20 +79,5 @@ export function checkServerOptions(given: SignalingServerOptions): void {
 }
 
 /** @throws TypeError or RangeError naming the option. */
-export const checkListenOptions = (given: unknown): void =>
-  checkOptions(LISTEN, given, 'server.listen()');
-
-/** @throws TypeError or RangeError naming the option. */
 export const checkCloseOptions = (given: unknown): void =>
   checkOptions(CLOSING, given, 'server.close()');
-
-/** @throws TypeError if `server` is not an HTTP server. */
-export function checkHttpServer(server: unknown): void {
-  // An Express app has `on` and `listen` like an HTTP server, but no `address`.
-  const methods = ['on', 'off', 'listenerCount', 'address'];
-  if (hasMethods(server, ...methods)) return;
-  throw new TypeError(`server.attach(): server must be an HTTP server, got ${formatValue(server)}`);
-}
-
-const isWhole = (value: unknown, max: number): boolean =>
-  Number.isSafeInteger(value) && Number(value) >= 0 && Number(value) <= max;

@@ -9,8 +9,12 @@ import type { Duplex } from 'node:stream';
 import {
   type AuthorizeRequest,
   addressKey,
+  checkHttpServer,
+  checkListenOptions,
   checkRemoval,
   isOriginAllowed,
+  type ListenOptions,
+  PROXY_HEADERS,
   type Removal,
   within,
 } from '@doyen/core/internal';
@@ -39,23 +43,19 @@ import { Metrics } from './metrics.ts';
 import {
   type CloseOptions,
   checkCloseOptions,
-  checkHttpServer,
-  checkListenOptions,
   checkServerOptions,
-  type ListenOptions,
   type SignalingServerOptions,
 } from './server-options.ts';
 
-export type { AuthorizeRequest, Permission, Removal } from '@doyen/core/internal';
+export type { AuthorizeRequest, ListenOptions, Permission, Removal } from '@doyen/core/internal';
 export type { Backplane } from '../cluster/backplane.ts';
 export { type NatsBackplaneOptions, natsBackplane } from '../cluster/nats-backplane.ts';
 export { type RedisBackplaneOptions, redisBackplane } from '../cluster/redis-backplane.ts';
 export type { HubMetrics, LogEvent } from '../hub/hub.ts';
 export type { SignalingLimits } from '../hub/limits.ts';
 export type { TurnOptions } from '../hub/turn.ts';
-export type { CloseOptions, ListenOptions, SignalingServerOptions } from './server-options.ts';
+export type { CloseOptions, SignalingServerOptions } from './server-options.ts';
 
-const PROXY_HEADERS = ['x-forwarded-for', 'x-real-ip', 'forwarded'];
 const SWEEP_MS = 1_000;
 // Signals are small, so legitimate clients send them in one frame and a few chunks.
 const MAX_FRAGMENTS = 64;

@@ -14,3 +14,8 @@ export function openAsRoom(state: object, traits: RoomTraits): () => boolean {
 export function whenCopiesLoaded(state: object): Promise<void> {
   return (state as Replicated<unknown>).loaded();
 }
+
+/** Whether a call has succeeded in the state that is shown (D23). */
+export function isUsed(state: object): boolean {
+  return (state as Replicated<unknown>).isUsed();
+}

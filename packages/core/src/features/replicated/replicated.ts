@@ -298,6 +298,11 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     await this.#driver.started;
   }
 
+  /** @internal */
+  isUsed(): boolean {
+    return (this.#driver.replica.client.published?.stake ?? 0) > 0;
+  }
+
   /** @internal See `openAsRoom()`. */
   openAsRoom(traits: RoomTraits): () => boolean {
     const { isPublic, hasServer, hasSignaling = false, isFake = false } = traits;

@@ -1,4 +1,4 @@
-// How a page asks to enter a room's Durable Object. Once it is admitted, the socket is an ordinary link.
+// How a page asks to enter a room on its server. Once it is admitted, the socket is an ordinary link.
 import { isRoomId, privateRoomIdOf, roomIdOf } from '../../access/room-id.ts';
 import { isName } from '../../base/validation.ts';
 

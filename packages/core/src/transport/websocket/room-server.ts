@@ -23,7 +23,7 @@ export interface RoomServerOptions {
   onAdmitted(): void;
 }
 
-/** Creates the transport from a page to the Durable Object of its room. */
+/** Creates the transport from a page to its room's server. */
 export function roomServer(options: RoomServerOptions): Transport {
   return new SocketTransport({}, (start) => [new RoomEndpoint(options, start)]);
 }
@@ -118,11 +118,11 @@ class RoomEndpoint implements Endpoint {
 function describeDenial(code: number, user: string | undefined): string | undefined {
   switch (code) {
     case CLOSE.unauthenticated:
-      return "The room's server has denied access. Ask the user to sign in, or check why durableRoom()'s authorize refuses this token or room.";
+      return "The room's server has denied access. Ask the user to sign in, or check why its authorize refuses this login or room.";
     case CLOSE.otherOrigin:
-      return `The room's server refuses this page. Add ${globalThis.location?.origin ?? 'its origin'} to durableRoom()'s origins.`;
+      return `The room's server refuses this page. Add ${globalThis.location?.origin ?? 'its origin'} to the server's origins option.`;
     case CLOSE.otherUser:
-      return `The room's server refuses this page, whose user is ${formatValue(user)}. Pass joinRoom() the same user that durableRoom()'s authorize returns for its token.`;
+      return `The room's server refuses this page, whose user is ${formatValue(user)}. Pass joinRoom() the same user that the server's authorize returns for it.`;
     default:
       return undefined;
   }

@@ -227,15 +227,15 @@ function compareConfirmations(a: Header, b: Header): number {
 }
 
 const newerPage = (version: number, stateVersion: number): string =>
-  `This page is version ${version}, and waits for the room's server to migrate the state from version ${stateVersion}. Check that the Worker is reachable, and deployed with the same version`;
+  `This page is version ${version}, and waits for the room's server to migrate the state from version ${stateVersion}. Check that it is reachable, and deployed with the same version`;
 
 const NO_COPY =
-  "This device has no copy of the room, so it waits for the room's server, which it cannot reach. Check the server URL, the network and the Worker's log";
+  "This device has no copy of the room, so it waits for the room's server, which it cannot reach. Check the server URL, the network and the server's log";
 const UNTRUSTED =
   "joinRoom(): this page uses signaling, so anyone who can join that way can forge its user's calls, although the room's server expects to know who called. Remove signaling if actions check roles. Otherwise set trustMembers: true on the server, so that members can carry each other's calls.";
 const SERVER_VOTERS: VoterSet = { [SERVER_ID]: SERVER_ID };
 const FROM_VISITORS: readonly Message['type'][] = ['calls', 'replay', 'nack', 'fetch-chunk'];
-/** A newer page usually finds a newer Worker within this time, which is no fault. */
+/** A newer page usually finds a newer server within this time, which is no fault. */
 const REPORT_MS = 3000;
 const LISTENER_MS = 100;
 /** How long an unused room waits for all of its visitors to say what they have. */

@@ -1,8 +1,8 @@
-// Divides an object's sockets and memory, so that the client who takes too much is the one who loses it.
+// Divides a room's sockets and memory, so that the client who takes too much is the one who loses it.
 import { MAX_WHOLE_BYTES } from '@doyen/core/internal';
 import type { Visitor } from './visitor.ts';
 
-/** A running check cannot be canceled to make room, so one address could fill the object with slow ones. */
+/** A running check cannot be canceled to make room, so one address could fill the room with slow ones. */
 export function canAuthorize({ owner }: Visitor, authorizing: readonly Visitor[]): boolean {
   return ownedBy(owner, authorizing).length < MAX_CHECKS_PER_ADDRESS;
 }

@@ -1,20 +1,17 @@
 import { type FaultCode, join } from '@doyen/core';
 import {
-  type DurableObjectStorage,
   FaultWarnings,
-  formatDuration,
+  isUsed,
   openPresence,
   SERVER_ID,
-  TIMED_OUT,
-  within,
   withResolvers,
 } from '@doyen/core/internal';
 import { replicated } from '@doyen/core/replicated';
-import { durableObjectStore } from '@doyen/core/store';
+import type { Store } from '@doyen/core/store';
 import { type Socket, websocket } from '@doyen/core/websocket';
-import type { AnyOptions, ObjectContext } from './types.ts';
+import type { AnyOptions } from './types.ts';
 
-/** The object's own node in the room. */
+/** The server's own node in the room. */
 export interface Member {
   readonly isAlone: boolean;
   accept(socket: Socket): void;
@@ -24,6 +21,8 @@ export interface Member {
 }
 
 export interface MemberListener {
+  /** Called with each saved value, from when a call has succeeded. */
+  onChange(value: object): void;
   onMembersChange(): void;
   /** The node is of no use to visitors, and must be replaced. */
   onFailure(): void;
@@ -36,18 +35,17 @@ export interface MemberListener {
  */
 export async function joinAsMember(
   cluster: string,
-  { storage }: ObjectContext,
-  options: AnyOptions,
+  store: Store,
+  { initial, actions, overwrite, version, migrate }: AnyOptions,
   listener: MemberListener,
 ): Promise<Member> {
-  const { initial, authorize, trustMembers, origins, onError, ...definition } = options;
   const transport = websocket();
-  const store = durableObjectStore(withDeadlines(storage));
-  // The visitor that woke the object is older. If it led, every departure would cause a failover.
+  // The visitor that opened the room is older. If it led, every departure would cause a failover.
   const node = await join({ cluster, id: SERVER_ID, startedAt: 1, transport, store });
   try {
+    const definition = { actions, overwrite, version, migrate } as Pick<AnyOptions, 'actions'>;
     const state = replicated(node, 'room', initial, definition);
-    // The object has no value of its own, but passes on its visitors' (P5).
+    // The server has no value of its own, but passes on its visitors' (P5).
     openPresence(node, undefined, Promise.resolve(SERVER_ID));
     const failure = withResolvers<never>();
     node.addEventListener('memberjoin', listener.onMembersChange);
@@ -67,6 +65,12 @@ export async function joinAsMember(
       listener.onError(error);
       listener.onFailure();
     });
+    let reported: object | undefined;
+    state.subscribe((value) => {
+      if (value === reported || !isUsed(state)) return;
+      reported = value;
+      listener.onChange(value);
+    });
     return {
       get isAlone() {
         return node.members.length === 1;
@@ -81,27 +85,10 @@ export async function joinAsMember(
   }
 }
 
-/** An object whose storage hung would keep answering heartbeats, so its visitors would wait forever. */
-function withDeadlines(storage: DurableObjectStorage): DurableObjectStorage {
-  const limit = async <T>(operation: Promise<T>): Promise<T> => {
-    const result = await within(STORAGE_MS, operation);
-    if (result !== TIMED_OUT) return result;
-    throw new Error(`storage did not answer within ${formatDuration(STORAGE_MS)}`);
-  };
-  return {
-    get: (key) => limit(storage.get(key)),
-    put: (key, value) => limit(storage.put(key, value)),
-    delete: (key) => limit(storage.delete(key)),
-    transaction: (work) => limit(storage.transaction(work)),
-    sync: () => limit(storage.sync()),
-  };
-}
-
-/** After these, the object can confirm nothing. */
+/** After these, the server can confirm nothing. */
 const FATAL_FAULTS: readonly FaultCode[] = [
   'storage-failed',
   'storage-corrupt',
   'outdated-version',
   'migration-failed',
 ];
-const STORAGE_MS = 5000;

@@ -1,5 +1,4 @@
 import {
-  type AuthorizeRequest,
   addressKey,
   attempt,
   CLOSE,
@@ -19,7 +18,8 @@ import {
   type Ticket,
   within,
 } from '@doyen/core/internal';
-import type { AnyOptions } from './types.ts';
+import type { Client } from './arrival.ts';
+import type { AnyOptions, RoomRequest } from './types.ts';
 
 export interface Reception {
   readonly isOriginAllowed: boolean;
@@ -46,13 +46,13 @@ export class Visitor extends ForwardedSocket {
   heardAt = Date.now();
   /** The messages that the socket's link is still reassembling, by lane. */
   readonly unfinished = new Map<number, { bytes: number; startedAt: number }>();
-  readonly #client: Omit<AuthorizeRequest, 'token'>;
+  readonly #client: Client;
   readonly #reception: Reception;
   readonly #rate = new RateLimiter(MAX_VISITOR_MESSAGES);
   /** The deadline for the ticket, and later the end of the permission. */
   #timer: ReturnType<typeof setTimeout>;
 
-  constructor(socket: ServerSocket, client: Omit<AuthorizeRequest, 'token'>, reception: Reception) {
+  constructor(socket: ServerSocket, client: Client, reception: Reception) {
     super(socket);
     this.owner = `address ${addressKey(client.address)}`;
     this.#client = client;
@@ -93,7 +93,7 @@ export class Visitor extends ForwardedSocket {
     this.#reception.onBuffered();
   }
 
-  async #admit({ cluster, token, user }: Ticket): Promise<void> {
+  async #admit({ cluster, key, token, user }: Ticket): Promise<void> {
     // Not at the upgrade, whose status a browser cannot read.
     if (!this.#reception.isOriginAllowed)
       return this.close(CLOSE.otherOrigin, 'origin not allowed');
@@ -101,7 +101,8 @@ export class Visitor extends ForwardedSocket {
       return this.close(CLOSE.unavailable, 'too many arrivals from this address');
     clearTimeout(this.#timer);
     this.stage = 'authorizing';
-    const permission = await this.#authorize(token);
+    const name = key === undefined ? cluster : undefined;
+    const permission = await this.#authorize({ ...this.#client, cluster: name, token });
     const validMs = (permission?.expiresAt ?? Infinity) - Date.now();
     if (!permission || validMs <= 0) this.close(CLOSE.unauthenticated, 'unauthorized');
     // A page without the right `user` shares its saved copy with the next user of that browser.
@@ -119,10 +120,10 @@ export class Visitor extends ForwardedSocket {
     this.#reception.onAdmitted(cluster);
   }
 
-  async #authorize(token: string | undefined): Promise<Permission | undefined> {
+  async #authorize(request: RoomRequest): Promise<Permission | undefined> {
     const { authorize, onError } = this.#reception;
     try {
-      const verdict = await within(AUTHORIZE_MS, authorize({ ...this.#client, token }));
+      const verdict = await within(AUTHORIZE_MS, authorize(request));
       if (verdict === TIMED_OUT)
         throw new Error(`authorize() timed out after ${formatDuration(AUTHORIZE_MS)}`);
       return readPermission(verdict);

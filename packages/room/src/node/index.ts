@@ -1,0 +1,85 @@
+/**
+ * Rooms on a Node server, which keeps each one's state between visits in a folder or in PostgreSQL.
+ *
+ * @packageDocumentation
+ */
+import type { Server } from 'node:http';
+import type { ListenOptions } from '@doyen/core/internal';
+import type { Actions } from '@doyen/core/replicated';
+import { type AnyServerOptions, checkServerOptions, type RoomServerOptions } from './options.ts';
+import { NodeRoomServer } from './room-server.ts';
+
+export type { AuthorizeRequest, ListenOptions, Permission } from '@doyen/core/internal';
+export { roomIdOf } from '@doyen/core/internal';
+export type { HostOptions, RoomChange, RoomRequest } from '../server/types.ts';
+export type { RoomServerOptions } from './options.ts';
+export type { Pool } from './postgres/database.ts';
+
+/** A server for rooms; see {@link createRoomServer}. */
+export interface RoomServer {
+  /**
+   * Serves rooms on an existing server, without affecting its other requests and upgrades. If another process
+   * has the folder for 15 s, `onError` is called, and each later visitor causes another attempt.
+   *
+   * @param server - A `node:http` or `node:https` server.
+   * @throws TypeError if `server` is not an HTTP server.
+   */
+  attach(server: Server): void;
+  /**
+   * Starts a standalone HTTP server. Can be called only once.
+   *
+   * @returns The bound port, and the URL that pages pass as `server`. Rejects if an option is invalid, binding
+   * fails, or another process has the folder for 15 s.
+   */
+  listen(options?: ListenOptions): Promise<{ readonly port: number; readonly url: string }>;
+  /**
+   * Disconnects a user's pages from a room, on any instance, which makes them fail with `removed`. Deny the user in
+   * `authorize` first, or they can enter again. If the room uses signaling, remove them from that server too.
+   *
+   * @param who - The `room` that `authorize` received, and the `user` that it returned. Omit `user` for everyone.
+   * @returns Rejects with a `TypeError` or `RangeError` if `who` is invalid, and after about 10 s if the
+   * database or another instance is unreachable. Call it again then.
+   */
+  removeMembers(who: { readonly room: string; readonly user?: string }): Promise<void>;
+  /**
+   * Deletes all that is stored of a room, on any instance, and makes its open pages fail with `removed`. Devices
+   * keep their copies, and the next one to connect brings the room back, so deny it in `authorize` first.
+   *
+   * @param room - The `room` that `authorize` received, or `roomIdOf(cluster)`.
+   * @returns Rejects as `removeMembers()` does.
+   */
+  deleteRoom(room: string): Promise<void>;
+  /**
+   * Hands the rooms to the other instances, or to the next process. Their pages reconnect by themselves, and
+   * `onChange` gets up to 2 s for the last changes. Idempotent.
+   */
+  close(): Promise<void>;
+}
+
+/**
+ * Creates a server for the rooms that pages enter with `joinRoom({ server })`.
+ *
+ * It runs the actions whenever it is reachable, and saves each result before it confirms it, so that result is
+ * final. A room closes 5 s after its last visitor has left, and `call.after()` timers then wait for the next one.
+ *
+ * If `authorize` names every user, actions can rely on `call.from.user` and `call.isTimer`, and once a call has
+ * succeeded, only actions and `migrate` change the state. Until then, any visitor's copy can fill the room.
+ *
+ * @param options - `initial`, `actions` and `authorize` are required.
+ * @returns A server that accepts pages once you call `attach()` or `listen()`.
+ * @throws TypeError or RangeError if an option is missing, unknown or invalid.
+ * @example
+ * const rooms = createRoomServer({
+ *   ...cinema, // { initial, actions }, which the page imports too
+ *   authorize: ({ cluster, headers }) => verify(headers.get('cookie'), cluster),
+ * });
+ * rooms.attach(httpServer); // pages pass server: 'wss://app.example/rooms'
+ * process.once('SIGTERM', () => rooms.close().then(() => process.exit()));
+ */
+export function createRoomServer<State extends object, A extends Actions<State>>(
+  options: RoomServerOptions<State, A>,
+): RoomServer {
+  const given = options as unknown as AnyServerOptions;
+  checkServerOptions(given);
+  return new NodeRoomServer(given);
+}

@@ -1,0 +1,62 @@
+import type { IncomingMessage } from 'node:http';
+import { BASE_PATH, FUNCTION, hasMethods, type Rules } from '@doyen/core/internal';
+import type { Actions } from '@doyen/core/replicated';
+import { checkHostOptions } from '../server/options.ts';
+import type { HostOptions } from '../server/types.ts';
+import type { Pool } from './postgres/database.ts';
+
+/** Options for `createRoomServer()`: those of `durableRoom()`, and where the rooms are kept and served. */
+export interface RoomServerOptions<State, A extends Actions<State>> extends HostOptions<State, A> {
+  /**
+   * A `Pool` from `pg`, in which any number of instances share the rooms. Four tables whose names start with
+   * `doyen_` are created when they are missing. `close()` leaves the pool open.
+   * @defaultValue none, so rooms are kept in `directory`
+   */
+  readonly database?: Pool | undefined;
+  /**
+   * Without a `database`, the folder for the rooms. It must survive deploys, and one process at a time can use it.
+   * @defaultValue './rooms'
+   */
+  readonly directory?: string | undefined;
+  /**
+   * Where the other instances can reach this one, such as `http://10.0.0.5:3000`. They forward visitors' requests
+   * there, cookies included, so use a private network or `https:`.
+   * @defaultValue the server's port at its address, or at this machine's first IPv4 address
+   */
+  readonly instanceUrl?: string | undefined;
+  /** The path in the pages' `server` URL. @defaultValue '/rooms' */
+  readonly path?: string;
+  /**
+   * Returns a visitor's address, for `authorize` and for the limits on visitors. Behind a proxy, read it from
+   * the proxy's header.
+   * @defaultValue the socket's remote address
+   */
+  readonly address?: (request: IncomingMessage) => string;
+}
+
+export type AnyServerOptions = RoomServerOptions<object, Actions<object>>;
+
+/** @throws TypeError or RangeError if an option is missing, unknown or invalid. */
+export function checkServerOptions(given: AnyServerOptions): void {
+  checkHostOptions(given, 'createRoomServer()', RULES);
+  if (given.database && given.directory !== undefined)
+    throw new TypeError('createRoomServer(): pass database or directory, but not both.');
+}
+
+const RULES: Rules<Omit<AnyServerOptions, keyof HostOptions<object, Actions<object>>>> = {
+  database: {
+    // A `Client` has the same methods, but does not connect again after an outage.
+    expected: 'a Pool from pg, as in new pg.Pool({ connectionString })',
+    isMet: (pool) => hasMethods(pool, 'query', 'on', 'off') && !hasMethods(pool, 'escapeLiteral'),
+  },
+  directory: { type: 'string', expected: 'a path', isMet: (path) => path !== '' && isText(path) },
+  instanceUrl: {
+    type: 'string',
+    expected: "an address such as 'http://10.0.0.5:3000'",
+    isMet: (url) => isText(url) && /^(http|ws)s?:\/\//.test(url) && URL.canParse(url),
+  },
+  path: BASE_PATH,
+  address: FUNCTION,
+};
+
+const isText = (value: unknown): value is string => typeof value === 'string';

@@ -1,0 +1,149 @@
+import { randomUUID } from 'node:crypto';
+import type { Claim } from '../../server/claim.ts';
+import type { Instance, RoomStorage } from '../storage.ts';
+import { ClaimedRoom } from './claimed-room.ts';
+import { Database, type Pool } from './database.ts';
+
+/** What the storage needs to know of its own process. */
+export interface Self {
+  readonly id: string;
+  url(): string | null;
+  /** An instance without rooms lets its lease expire, so that a serverless database can sleep. */
+  hasRooms(): boolean;
+  onError(error: unknown): void;
+}
+
+/**
+ * Rooms in PostgreSQL, shared by any number of instances (ADR 36). A room can be claimed once its owner's lease has
+ * expired. That decides only when it moves, so no clock or pause can make two owners confirm calls.
+ */
+export class PostgresStorage implements RoomStorage {
+  readonly #pool: Pool;
+  readonly #database: Database;
+  readonly #self: Self;
+  /** The `onLost` of each claim that this instance believes it holds. */
+  readonly #claims = new Map<string, () => void>();
+  #timer: NodeJS.Timeout | undefined;
+  #renewal: Promise<void> | undefined;
+  /** When the last successful renewal was sent. */
+  #renewedAt = -Infinity;
+
+  constructor(pool: Pool, self: Self) {
+    this.#pool = pool;
+    this.#database = new Database(pool);
+    this.#self = self;
+    // Without a listener, a restart of the database would crash the process.
+    pool.on('error', self.onError);
+  }
+
+  /** Never rejects, because rooms recover by themselves once the database is reachable. */
+  async open(): Promise<void> {
+    if (this.#timer) return;
+    const renew = () => this.#renew().catch(this.#self.onError);
+    this.#timer = setInterval(() => this.#self.hasRooms() && renew(), RENEW_MS).unref();
+    // This creates the tables, and shows a wrong password at startup.
+    void renew();
+  }
+
+  async locate(room: string): Promise<Instance | undefined> {
+    // An instance needs a lease before it authorizes anyone, or `removeMembers()` would overlook it.
+    await this.#ensureLease();
+    const [owner] = await this.#database.query<Instance>(
+      `select id, url from doyen_claims join doyen_instances on id = instance
+       where room = $1 and id <> $2 and expires_at > now()`,
+      room,
+      this.#self.id,
+    );
+    return owner;
+  }
+
+  /** An owner that is paused is not told, so it loses the room, and its visitors are authorized again. */
+  othersWith(room: string): Promise<Instance[]> {
+    return this.#database.query(
+      `with others as (select id, url from doyen_instances where id <> $2 and expires_at > now()),
+       revoked as (
+         delete from doyen_claims where room = $1 and instance <> $2 and instance not in (select id from others)
+       ) table others`,
+      room,
+      this.#self.id,
+    );
+  }
+
+  /** An instance can always replace its own claim. Otherwise a failed release would lock the room. */
+  async claim(room: string, onLost: () => void): Promise<Claim | null> {
+    await this.#ensureLease();
+    const claim = randomUUID();
+    const rows = await this.#database.query(
+      `insert into doyen_claims as old values ($1, $2, $3)
+       on conflict (room) do update set instance = $2, claim = $3
+       where old.instance = $2
+          or not exists (select from doyen_instances where id = old.instance and expires_at > now())
+       returning 1`,
+      room,
+      this.#self.id,
+      claim,
+    );
+    if (rows.length === 0) return null;
+    this.#claims.set(claim, onLost);
+    const claimed = new ClaimedRoom(this.#database, room, claim);
+    return {
+      store: claimed.store,
+      verify: () => claimed.verify(),
+      erase: () => claimed.erase(),
+      release: async () => {
+        this.#claims.delete(claim);
+        const statement = 'delete from doyen_claims where room = $1 and claim = $2';
+        await this.#database.query(statement, room, claim);
+      },
+    };
+  }
+
+  async close(): Promise<void> {
+    clearInterval(this.#timer);
+    // A renewal that landed afterward would bring the lease back.
+    await Promise.allSettled([this.#renewal]);
+    const statement = `delete from doyen_instances where id = $1 or expires_at < now() - interval '1 day'`;
+    await this.#database
+      .query(statement, this.#self.id)
+      .finally(() => this.#pool.off('error', this.#self.onError));
+  }
+
+  async #ensureLease(): Promise<void> {
+    await this.open();
+    if (performance.now() - this.#renewedAt > LEASE_MS / 2) await this.#renew();
+  }
+
+  #renew(): Promise<void> {
+    this.#renewal ??= this.#sendRenewal().finally(() => {
+      this.#renewal = undefined;
+    });
+    return this.#renewal;
+  }
+
+  /** Also finds the claims that have been lost. Their visitors would otherwise see no more changes. */
+  async #sendRenewal(): Promise<void> {
+    const sentAt = performance.now();
+    const doubted = new Set(this.#claims.keys());
+    try {
+      const rows = await this.#database.query<{ claim: string }>(
+        `with renewed as (
+           insert into doyen_instances values ($1, $2, now() + interval '${LEASE_MS} ms')
+           on conflict (id) do update set url = $2, expires_at = excluded.expires_at
+         ) select claim from doyen_claims where instance = $1`,
+        this.#self.id,
+        this.#self.url(),
+      );
+      this.#renewedAt = sentAt;
+      for (const { claim } of rows) doubted.delete(claim);
+    } catch (error) {
+      if (performance.now() - this.#renewedAt < LEASE_MS) doubted.clear();
+      throw error;
+    } finally {
+      for (const claim of doubted) this.#claims.get(claim)?.();
+    }
+  }
+}
+
+/** How long a room waits for an owner that has crashed or frozen. */
+const LEASE_MS = 3000;
+const RENEW_MS = LEASE_MS / 3;

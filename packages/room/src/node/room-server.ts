@@ -1,0 +1,290 @@
+import cluster from 'node:cluster';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, type Server } from 'node:http';
+import { type AddressInfo, isIPv6, type Socket } from 'node:net';
+import path from 'node:path';
+import type { Duplex } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  checkHttpServer,
+  checkListenOptions,
+  checkValue,
+  type ListenOptions,
+  MAX_FRAME_BYTES,
+  roomAt,
+  within,
+} from '@doyen/core/internal';
+import { WebSocketServer } from 'ws';
+import type { Arrival } from '../server/arrival.ts';
+import { checkWho, ROOM_ID, reporterOf } from '../server/options.ts';
+import { RoomHost } from '../server/room-host.ts';
+import { FolderStorage } from './folder.ts';
+import {
+  type Command,
+  command,
+  forward,
+  guessUrl,
+  INSTANCE_HEADER,
+  PURPOSE_HEADER,
+  type Purpose,
+  respond,
+} from './instances.ts';
+import type { AnyServerOptions } from './options.ts';
+import { PostgresStorage } from './postgres/storage.ts';
+import type { RoomStorage } from './storage.ts';
+
+type UpgradeListener = (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
+
+/** One instance. It hosts the rooms that it can claim, and forwards the visitors of the others. */
+export class NodeRoomServer {
+  readonly #id = randomUUID();
+  readonly #options: AnyServerOptions;
+  readonly #path: string;
+  readonly #storage: RoomStorage;
+  readonly #hosts = new Map<string, RoomHost>();
+  readonly #webSockets = new WebSocketServer(SOCKET_OPTIONS);
+  /** Every connection that has asked for a room, whether it is hosted or forwarded. */
+  readonly #sockets = new Set<Duplex>();
+  readonly #attached = new Map<Server, UpgradeListener>();
+  /** The messages of the errors since the last sweep. In an outage, every page's every attempt has the same. */
+  readonly #reported = new Set<string>();
+  readonly #sweeper = setInterval(() => this.#sweep(), SWEEP_MS).unref();
+  /** The servers that this has started itself. */
+  readonly #own: Server[] = [];
+  #isListening = false;
+  #closing: Promise<void> | undefined;
+
+  constructor(options: AnyServerOptions) {
+    const { database, directory, instanceUrl } = options;
+    const report = reporterOf(options);
+    const onError = (error: unknown): void => {
+      const message = error instanceof Error ? `${error.message} ${Object(error).code}` : '';
+      if (!this.#reported.has(message)) report(error);
+      if (message) this.#reported.add(message);
+    };
+    this.#options = { ...options, onError };
+    this.#path = options.path ?? '/rooms';
+    const folder = path.resolve(directory ?? 'rooms');
+    const url = () => instanceUrl?.replace(/^ws/, 'http') ?? this.#guessUrl();
+    const self = { id: this.#id, url, hasRooms: () => this.#hosts.size > 0, onError };
+    this.#storage = database
+      ? new PostgresStorage(database, self)
+      : new FolderStorage(folder, onError);
+    if (!database && directory === undefined)
+      console.warn(
+        `[doyen] Rooms are saved in ${folder}. That folder must survive deploys, or pass a database.`,
+      );
+  }
+
+  attach(server: Server): void {
+    checkHttpServer(server);
+    if (this.#attached.has(server) || this.#closing) return;
+    this.#serve(server);
+    this.#storage.open().catch(this.#report);
+    // The workers of Node's cluster module, as under PM2, share their port. Forwarding needs one for each.
+    const { database, instanceUrl } = this.#options;
+    if (cluster.isWorker && database && !instanceUrl) this.#start({}).catch(this.#report);
+  }
+
+  async listen(options: ListenOptions = {}): Promise<{ port: number; url: string }> {
+    checkListenOptions(options);
+    if (this.#isListening)
+      throw new Error('rooms.listen() was already called. Use attach() to serve another port.');
+    this.#isListening = true;
+    await this.#storage.open();
+    const { address, port } = await this.#start(options);
+    const host = options.host ?? address;
+    return { port, url: `ws://${isIPv6(host) ? `[${host}]` : host}:${port}${this.#path}` };
+  }
+
+  async removeMembers(who: { readonly room: string; readonly user?: string }): Promise<void> {
+    checkWho(who);
+    const remove = { type: 'remove', user: who.user } as const;
+    await this.#retry('removeMembers()', async () => {
+      await Promise.all([this.#execute(who.room, remove), this.#commandOthers(who.room, remove)]);
+    });
+  }
+
+  async deleteRoom(room: string): Promise<void> {
+    checkValue('room', room, ROOM_ID, 'deleteRoom()');
+    const vacate = { type: 'vacate' } as const;
+    await this.#retry('deleteRoom()', async () => {
+      await Promise.all([this.#execute(room, vacate), this.#commandOthers(room, vacate)]);
+      if (!(await this.#hostOf(room).deleteRoom()))
+        throw new Error('A visitor has opened the room again. Deny it in authorize first.');
+    });
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= this.#shutDown();
+    return this.#closing;
+  }
+
+  async #shutDown(): Promise<void> {
+    clearInterval(this.#sweeper);
+    const hostedClosed = new Promise((resolve) => this.#webSockets.close(resolve));
+    await Promise.all([...this.#hosts.values()].map((host) => host.close()));
+    await this.#storage.close().catch(this.#report);
+    await within(CLOSE_TIMEOUT_MS, hostedClosed);
+    for (const [server, listener] of this.#attached) server.off('upgrade', listener);
+    for (const socket of this.#sockets) socket.destroy();
+    for (const server of this.#own) server.close().closeAllConnections();
+  }
+
+  async #start({ port = 0, host = '127.0.0.1' }: ListenOptions): Promise<AddressInfo> {
+    this.#checkOpen('listen()');
+    const server = createServer(SERVER_OPTIONS, (request, response) =>
+      response.writeHead(this.#roomOf(request) ? 426 : 404).end(),
+    );
+    this.#serve(server);
+    this.#own.push(server);
+    await once(server.listen({ port, host, exclusive: true }), 'listening');
+    // Running out of file descriptors must not crash the process.
+    return server.on('error', this.#report).address() as AddressInfo;
+  }
+
+  #serve(server: Server): void {
+    const listener: UpgradeListener = (request, socket, head) => {
+      // Node has removed its own listener, so a reset would crash the process, even if nobody wants the socket.
+      socket.on('error', () => socket.destroy());
+      const room = this.#roomOf(request);
+      // Another listener may know what to do with a path that is not ours.
+      if (room === undefined && server.listenerCount('upgrade') > 1) return;
+      if (!room) return respond(socket, 404);
+      if (this.#closing || this.#sockets.size >= MAX_SOCKETS) return respond(socket, 503);
+      this.#sockets.add(socket.on('close', () => this.#sockets.delete(socket)));
+      socket.unshift(head);
+      this.#upgrade(room, request, socket).catch((error) => {
+        respond(socket, 503);
+        this.#report(error);
+      });
+    };
+    this.#attached.set(server, listener);
+    server.on('upgrade', listener);
+  }
+
+  /** Returns `undefined` for a path that is not this server's, and `null` for an invalid name. */
+  #roomOf({ url = '' }: IncomingMessage): string | null | undefined {
+    const [, base, segment] = /^([^?]*)\/([^/?]+)(?:\?|$)/.exec(url) ?? [];
+    return base === this.#path ? roomAt(`http://host/${segment}`) : undefined;
+  }
+
+  async #upgrade(room: string, request: IncomingMessage, socket: Duplex): Promise<void> {
+    const { [INSTANCE_HEADER]: id, [PURPOSE_HEADER]: encoded } = request.headers;
+    if (id !== undefined && id !== this.#id) return respond(socket, 403);
+    const purpose: Purpose =
+      id === undefined ? this.#visitOf(request) : JSON.parse(decodeURIComponent(String(encoded)));
+    if (purpose.type !== 'visit')
+      return this.#execute(room, purpose).then(() => respond(socket, 204));
+    // A request is forwarded only once, or two instances could pass it back and forth.
+    const owner = id === undefined ? await this.#storage.locate(room) : undefined;
+    if (socket.writableEnded) throw new Error(ANSWERED);
+    if (this.#closing) respond(socket, 503);
+    else if (owner) await forward(request, socket, owner, purpose);
+    else this.#accept(room, request, socket, { ...purpose, headers: headersOf(request) });
+  }
+
+  #visitOf(request: IncomingMessage): Purpose {
+    let address = (request.socket as Socket).remoteAddress ?? '';
+    try {
+      address = String(this.#options.address?.(request) ?? address);
+    } catch (error) {
+      this.#report(error);
+    }
+    return { type: 'visit', host: request.headers.host ?? '', address };
+  }
+
+  #accept(room: string, request: IncomingMessage, stream: Duplex, arrival: Arrival): void {
+    arrival.headers.set('host', arrival.host);
+    this.#webSockets.handleUpgrade(request, stream, Buffer.alloc(0), (webSocket) => {
+      const host = this.#hostOf(room);
+      const socket = Object.assign(webSocket, {
+        getBufferedAmount: () => webSocket.bufferedAmount,
+      });
+      socket.binaryType = 'arraybuffer';
+      socket.onmessage = ({ data }) => host.onMessage(socket, data as string | ArrayBuffer);
+      socket.onclose = ({ code }) => host.onClose(socket, code);
+      socket.onerror = () => host.onClose(socket);
+      host.accept(socket, room, arrival);
+    });
+  }
+
+  #hostOf(room: string): RoomHost {
+    const host =
+      this.#hosts.get(room) ??
+      new RoomHost(this.#options, (onLost) => this.#storage.claim(room, onLost));
+    this.#hosts.set(room, host);
+    return host;
+  }
+
+  async #execute(room: string, given: Command): Promise<void> {
+    const host = this.#hosts.get(room);
+    if (given.type === 'remove') host?.removeMembers(given.user);
+    else await host?.vacate();
+  }
+
+  /** Asks all of them, because any one may be authorizing a visitor of a room that has no owner yet. */
+  async #commandOthers(room: string, given: Command): Promise<void> {
+    const others = await this.#storage.othersWith(room);
+    // This form of a path can name any room by its id.
+    const url = `${this.#path}/private:${room}`;
+    await Promise.all(others.map((instance) => command(instance, url, given)));
+  }
+
+  /** Outlasts the lease of an instance that has crashed, and a deploy. */
+  async #retry(operation: string, work: () => Promise<void>): Promise<void> {
+    for (const endsAt = performance.now() + RETRYING_MS; ; await sleep(RETRY_MS)) {
+      this.#checkOpen(operation);
+      try {
+        await this.#storage.open();
+        return await work();
+      } catch (cause) {
+        if (performance.now() < endsAt) continue;
+        const message = `rooms.${operation} failed, so call it again: ${Object(cause).message}`;
+        throw new Error(message, { cause });
+      }
+    }
+  }
+
+  #checkOpen(operation: string): void {
+    if (this.#closing) throw new Error(`rooms.${operation}: the server has been closed.`);
+  }
+
+  #guessUrl(): string | null {
+    return [...this.#own, ...this.#attached.keys()].map(guessUrl).find(Boolean) ?? null;
+  }
+
+  #sweep(): void {
+    this.#reported.clear();
+    for (const [room, host] of this.#hosts) if (host.isEmpty) this.#hosts.delete(room);
+  }
+
+  readonly #report = (error: unknown): void => this.#options.onError?.(error);
+}
+
+/** Leaves out the instances' own headers, because an application may log what `authorize` receives. */
+function headersOf(request: IncomingMessage): Headers {
+  const { [INSTANCE_HEADER]: id, [PURPOSE_HEADER]: purpose, ...headers } = request.headers;
+  return new Headers(Object.entries(headers).map(([name, value]) => [name, String(value)]));
+}
+
+const ANSWERED =
+  "Another upgrade listener has refused a room's socket. Create your own WebSocketServer with noServer: true, and pass it only its own paths.";
+const CLOSE_TIMEOUT_MS = 2000;
+const SOCKET_OPTIONS = {
+  noServer: true,
+  maxPayload: MAX_FRAME_BYTES,
+  // Bounds the closing handshake, which a device that has vanished never finishes.
+  closeTimeout: CLOSE_TIMEOUT_MS,
+};
+/** Keeps slow clients from holding connections for minutes. */
+const SERVER_OPTIONS = {
+  headersTimeout: 5000,
+  requestTimeout: 5000,
+  connectionsCheckingInterval: 1000,
+};
+const SWEEP_MS = 5000;
+const RETRYING_MS = 10_000;
+const RETRY_MS = 250;
+const MAX_SOCKETS = 20_000;

@@ -1,0 +1,25 @@
+import { isLoopback, isOriginAllowed, type Origins, PROXY_HEADERS } from '@doyen/core/internal';
+import type { RoomRequest } from './types.ts';
+
+/** A WebSocket request, as the platform has received it. */
+export interface Arrival {
+  /** The host and port that the client has asked for. */
+  readonly host: string;
+  readonly address: string;
+  readonly headers: Headers;
+}
+
+/** What is known of a visitor before its ticket. */
+export type Client = Omit<RoomRequest, 'token' | 'cluster'>;
+
+/** Applies `origins`. A browser sends its cookies with a WebSocket request from any page (D31). */
+export function screen(room: string, { host, address, headers }: Arrival, origins?: Origins) {
+  const origin = headers.get('origin') ?? undefined;
+  const client: Client = { room, origin, address, headers: new Headers(headers) };
+  if (origins === '*' && !isOriginAllowed({ origin, host }, undefined))
+    for (const name of ['cookie', 'authorization']) client.headers.delete(name);
+  // In development, the page and the room have different ports. A proxy can make a public server look local too.
+  const isLocal = isLoopback(`http://${host}`) && !PROXY_HEADERS.some((name) => headers.has(name));
+  const isExempt = !origins && isLocal && isLoopback(origin ?? '');
+  return { client, isOriginAllowed: isExempt || isOriginAllowed({ origin, host }, origins) };
+}

@@ -1,0 +1,65 @@
+import {
+  ANYTHING,
+  BOOLEAN,
+  checkOrigins,
+  checkRemoval,
+  checkRequired,
+  FUNCTION,
+  OBJECT,
+  ORIGINS,
+  type Rule,
+  type Rules,
+} from '@doyen/core/internal';
+import type { AnyOptions } from './types.ts';
+
+/**
+ * @param platformRules - For the options that only this platform has.
+ * @throws TypeError or RangeError if an option is missing, unknown or invalid.
+ */
+export function checkHostOptions(
+  given: AnyOptions,
+  operation: string,
+  platformRules: Record<string, Rule> = {},
+): void {
+  const rules = { ...RULES, ...platformRules };
+  checkRequired<AnyOptions>(rules, given, ['initial', 'actions', 'authorize'], operation);
+  checkOrigins(given.origins, operation);
+}
+
+/** @throws TypeError or RangeError unless `who` names a room, and perhaps a user. */
+export function checkWho(who: unknown): void {
+  checkRequired({ room: ROOM_ID, user: ANYTHING }, who, ['room'], 'removeMembers()');
+  checkRemoval(who);
+}
+
+/** Returns a function that reports an error, and never throws. */
+export function reporterOf({ onError = log }: Pick<AnyOptions, 'onError'>) {
+  // A hook that throws must not interrupt the cleanup that follows an error.
+  return (error: unknown): void => void Promise.resolve(error).then(onError).catch(log);
+}
+
+const log = (error: unknown): void => console.error("[doyen] A room's server:", error);
+
+/** Stricter than for signaling, because a cluster name such as a UUID would silently select another room. */
+export const ROOM_ID: Rule = {
+  type: 'string',
+  expected: 'the room that authorize received, or roomIdOf(cluster)',
+  isMet: (room) => typeof room === 'string' && /^[\w-]{43}$/.test(room),
+};
+
+// `replicated()` checks the values of its own options.
+const RULES: Rules<AnyOptions> = {
+  initial: { expected: 'an object or an array', isMet: (value) => Object(value) === value },
+  actions: OBJECT,
+  overwrite: ANYTHING,
+  version: ANYTHING,
+  migrate: ANYTHING,
+  authorize: {
+    ...FUNCTION,
+    expected: 'a function that checks the token, or () => true to admit anyone',
+  },
+  onChange: FUNCTION,
+  trustMembers: BOOLEAN,
+  origins: ORIGINS,
+  onError: FUNCTION,
+};

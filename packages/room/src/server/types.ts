@@ -1,0 +1,60 @@
+import type { AuthorizeRequest, Origins, Permission } from '@doyen/core/internal';
+import type { Actions, Immutable, ReplicatedOptions } from '@doyen/core/replicated';
+
+/** What a room's `authorize` receives: the same as a signaling server's, and more. */
+export interface RoomRequest extends AuthorizeRequest {
+  /** The room's name, or `undefined` if it has a `secret`, because anyone can give a private room any name. */
+  readonly cluster: string | undefined;
+  /** The headers of the WebSocket request. With `origins: '*'`, they have no credentials from another origin. */
+  readonly headers: Headers;
+}
+
+/** What `onChange` receives. */
+export interface RoomChange<State> extends Pick<RoomRequest, 'room' | 'cluster'> {
+  /** The state, which has been saved. */
+  readonly value: Immutable<State>;
+}
+
+/** The options of a room's server on any platform. Those that describe the state must match the pages' `joinRoom()`. */
+export interface HostOptions<State, A extends Actions<State>>
+  extends Omit<ReplicatedOptions<State, A>, 'user' | 'persist'> {
+  /** A JSON object or array, used if the room has no state yet. */
+  readonly initial: State;
+  /**
+   * Decides whether a visitor may enter, on every connection and before any state is read. Return `false` to
+   * deny access. If it throws or takes over 8 s, the visitor is not admitted either, but sees an outage.
+   *
+   * If it returns a `user`, the page must pass the same one to `joinRoom()`, and can act only as that user.
+   * A visitor without a `user` can act as anyone.
+   */
+  readonly authorize: (
+    request: RoomRequest,
+  ) => boolean | Permission | Promise<boolean | Permission>;
+  /**
+   * Copies what you need of a room to your own tables. It is called at most once a second, and always for the
+   * last change. It also runs when a room opens in which a call has succeeded, which repairs a crash.
+   *
+   * It delays no action, and its calls for one room do not overlap. If one throws, or is still running after 30 s,
+   * `onError` is called and it is retried with the latest value, for up to 10 minutes after the last visitor has left.
+   */
+  readonly onChange?: (change: RoomChange<NoInfer<State>>) => unknown;
+  /**
+   * Lets every member submit any user's calls, so that `call.from.user` is no longer authenticated. A room whose
+   * pages use `signaling` needs this, because they carry each other's calls through an outage.
+   * @defaultValue false
+   */
+  readonly trustMembers?: boolean;
+  /**
+   * The origins whose pages may connect, and use their visitor's cookies unless this is `'*'`.
+   * @defaultValue the server's own, and on localhost without a proxy, any local port
+   */
+  readonly origins?: Origins;
+  /**
+   * Called when `authorize`, `onChange` or the storage fails, and with a room's other faults: up to five
+   * different ones of each code in a minute.
+   * @defaultValue console.error
+   */
+  readonly onError?: (error: unknown) => void;
+}
+
+export type AnyOptions = HostOptions<object, Actions<object>>;

@@ -1,0 +1,81 @@
+// A room's server with probes and switches, which tests reach over IPC. It uses `DATABASE_URL` or `DIRECTORY`.
+import files from 'node:fs/promises';
+import path from 'node:path';
+import { createRoomServer } from '@doyen/room/node';
+import pg from 'pg';
+import { optionsOf, probes } from '../server/probes.js';
+
+const { DATABASE_URL, DIRECTORY, INSTANCE_URL, PORT } = process.env;
+const pool = DATABASE_URL && new pg.Pool({ connectionString: DATABASE_URL, idleTimeoutMillis: 0 });
+
+/** Awaited before each write. */
+let beforeWrite = () => undefined;
+let endOutage = () => undefined;
+const { open } = files;
+files.open = async (file, flags) => {
+  if (flags !== 'r') await beforeWrite();
+  return open(file, flags);
+};
+const database = pool && {
+  on: pool.on.bind(pool),
+  off: pool.off.bind(pool),
+  async query(config) {
+    if (/(into|update) doyen_(entries|records)/.test(config.text)) await beforeWrite();
+    return pool.query(config);
+  },
+};
+
+async function filesOf(room) {
+  const folder = path.join(DIRECTORY, room);
+  return (await files.readdir(folder).catch(() => [])).map((name) => path.join(folder, name));
+}
+
+const storage = pool
+  ? {
+      async stored() {
+        const text = 'select entry from doyen_entries union all select key from doyen_records';
+        return JSON.stringify((await pool.query(text)).rows);
+      },
+      setEpoch: (_, text) =>
+        pool.query('update doyen_records set record = $1', [Buffer.from(text)]),
+    }
+  : {
+      async stored(room) {
+        const read = (file) => files.readFile(file, 'utf8').catch(() => '');
+        return JSON.stringify(await Promise.all((await filesOf(room)).map(read)));
+      },
+      setEpoch: (room, text) => files.writeFile(path.join(DIRECTORY, room, 'room'), text),
+    };
+
+let commands = {};
+process.on('disconnect', () => process.exit());
+process.on('message', async ([id, command, room, value]) => {
+  const result = await (async () => commands[command](room, value))().catch(String);
+  process.send([id, result ?? null]);
+});
+
+try {
+  const rooms = createRoomServer({
+    ...optionsOf(process.env),
+    ...(pool ? { database, instanceUrl: INSTANCE_URL } : { directory: DIRECTORY }),
+    address: ({ headers }) => headers['cf-connecting-ip'] ?? '',
+  });
+  process.once('SIGTERM', () => rooms.close().then(() => process.exit()));
+  commands = {
+    ...probes,
+    ...storage,
+    remove: (room, user) => rooms.removeMembers(user ? { room, user } : { room }),
+    delete: (room, other) => rooms.deleteRoom(other ?? room),
+    setStorageDown(_, how) {
+      endOutage();
+      const ended = new Promise((resolve) => (endOutage = resolve));
+      beforeWrite = () =>
+        how === 'hanging' ? ended : how && Promise.reject(new Error('Disk error'));
+    },
+  };
+  process.send([0, (await rooms.listen({ port: Number(PORT) })).port]);
+} catch (error) {
+  // As a Durable Object does, it answers with the error from its options.
+  commands = { stored: () => String(error) };
+  process.send([0, Number(PORT)]);
+}

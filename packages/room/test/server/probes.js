@@ -1,0 +1,75 @@
+// A room's options with probes and switches, for a server on any platform.
+const timers = new Set();
+const errors = [];
+const requests = [];
+const changes = [];
+let changeMode = 'working';
+let skewMs = 0;
+
+const { setTimeout: set, clearTimeout: clear } = globalThis;
+const { now } = Date;
+Date.now = () => now() + skewMs;
+globalThis.clearTimeout = (id) => timers.delete(id) && clear(id);
+globalThis.setTimeout = (callback, ms, ...args) => {
+  const id = set(() => timers.delete(id) && callback(...args), ms);
+  timers.add(id);
+  return id;
+};
+
+function authorize(request) {
+  const { token, headers } = request;
+  requests.push({ ...request, headers: Object.fromEntries(headers) });
+  if (token === 'throw') throw new Error('The login server is down');
+  if (token === 'anyone') return true;
+  if (token === 'hang') return new Promise(() => undefined);
+  if (token === 'response') return new Response('Sign in');
+  if (token?.startsWith('brief')) return { expiresAt: Date.now() + 1000 };
+  return token && token !== 'stale' && { user: token };
+}
+
+async function onChange(change) {
+  const call = { ...change, startedAt: now() };
+  changes.push(call);
+  if (changeMode === 'throwing') throw new Error('The dashboard is down');
+  if (changeMode === 'hanging') await new Promise(() => undefined);
+  if (changeMode === 'slow') await new Promise((resolve) => setTimeout(resolve, 1500));
+  call.endedAt = now();
+}
+
+export function optionsOf(env) {
+  skewMs = Number(env.DAYS ?? 0) * 86_400_000;
+  return {
+    initial: [],
+    actions: {
+      add: (list, item) => list.push(item),
+      sign: (list, _, call) => void list.push(call.from.user),
+      failLater: (_, __, call) => void call.after(1, 'fail'),
+      fail() {
+        throw new Error('Failed');
+      },
+      addLater: (_, ms, call) => void call.after(ms, 'add', 'timer'),
+    },
+    version: Number(env.VERSION ?? 0),
+    migrate: (list) => list.map((item) => item.toUpperCase()),
+    ...(!env.IS_OPEN && { authorize }),
+    ...(env.TRUST && { trustMembers: JSON.parse(env.TRUST) }),
+    ...(env.ORIGINS && { origins: JSON.parse(env.ORIGINS) }),
+    onChange,
+    onError: (error) => errors.push(/^[a-z-]+$/.exec(error.code ?? '')?.[0] ?? error.message),
+  };
+}
+
+/** The commands that are the same on every platform. */
+export const probes = {
+  timers: () => [...timers].filter((timer) => timer.hasRef?.() !== false).length,
+  stopClock() {
+    const time = now();
+    Date.now = () => time;
+  },
+  errors: () => errors,
+  requests: () => requests,
+  changes: () => changes,
+  setChangeMode(_room, mode) {
+    changeMode = mode;
+  },
+};

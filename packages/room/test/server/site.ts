@@ -1,0 +1,109 @@
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { roomIdOf } from '@doyen/core/internal';
+import type { ActionContext } from '@doyen/core/replicated';
+import { memoryStore } from '@doyen/core/store';
+import type { TestContext } from 'vitest';
+import { WebSocket } from 'ws';
+import { joinRoom, type RoomOptions } from '../../src/index.ts';
+
+/** A running server with the options in probes.js. */
+export interface ServerProcess {
+  readonly port: number;
+  kill(): Promise<unknown>;
+  /** Ends it as a deploy does. */
+  stop(): Promise<unknown>;
+  // biome-ignore lint/suspicious/noExplicitAny: each command has its own result.
+  ask(command: string, room?: string, value?: unknown): Promise<any>;
+}
+
+/** Prepares empty storage, and returns a function that starts a server on it. A port of 0 picks one. */
+export type Platform = (
+  folder: string,
+) => Promise<(port: number, vars: Record<string, string>) => Promise<ServerProcess>>;
+
+export type Site = Awaited<ReturnType<typeof startSite>>;
+export type StartSite = (context: TestContext) => Promise<Site>;
+
+export const SOON = { timeout: 15_000, interval: 250 };
+
+const actions = {
+  add: (list: string[], item: string) => list.push(item),
+  sign: (list: string[], _: undefined, call: ActionContext) => void list.push(call.from.user),
+  failLater: (_: string[], __: undefined, call: ActionContext) => void call.after(1, 'fail'),
+  fail(): void {
+    throw new Error('Failed');
+  },
+  addLater: (_: string[], ms: number, call: ActionContext) => void call.after(ms, 'add', 'timer'),
+};
+
+export function createFolder({ onTestFinished }: TestContext): string {
+  const folder = mkdtempSync(path.join(tmpdir(), 'doyen-rooms-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+/** Runs a server of its own until the test ends. */
+export async function startSite(platform: Platform, context: TestContext) {
+  const start = await platform(createFolder(context));
+  let server = await start(0, {});
+  context.onTestFinished(async () => void (await server.kill()));
+  return {
+    ...visitorsOf(server.port, context),
+    kill: () => server.kill(),
+    async deploy(vars: Record<string, string> = {}) {
+      await server.stop();
+      server = await start(server.port, vars);
+    },
+    ask: (command: string, value?: unknown) => server.ask(command, roomIdOf('list'), value),
+  };
+}
+
+/** The clients of a server. Each user is a device that keeps its copy. */
+export function visitorsOf(port: number, { onTestFinished }: TestContext) {
+  const host = `127.0.0.1:${port}`;
+  const stores: Record<string, ReturnType<typeof memoryStore>> = {};
+  return {
+    host,
+    async visit(user: string, options: Partial<RoomOptions<string[], typeof actions>> = {}) {
+      stores[user] ??= memoryStore();
+      const room = await joinRoom({
+        ...{ cluster: 'list', server: `ws://${host}/rooms/`, token: () => user, WebSocket },
+        ...{ id: user, user, store: stores[user], initial: [] as string[], actions },
+        ...options,
+      });
+      await room.ready();
+      const events: string[] = [];
+      room.node.addEventListener('fault', ({ code }) => events.push(code));
+      room.addEventListener('rollback', () => events.push('rollback'));
+      onTestFinished(() => room.node.leave());
+      return Object.assign(room, { events });
+    },
+    /** Opens a raw socket, and sends `messages`. */
+    async intrude(
+      messages: (string | Uint8Array)[],
+      { name = 'list', origin = '', address = '', headers: more = {} } = {},
+    ) {
+      const headers = { 'cf-connecting-ip': address, ...more };
+      const socket = new WebSocket(`ws://${host}/rooms/${name}`, { origin, headers });
+      const code = new Promise<number>((resolve) => socket.once('close', resolve));
+      await once(socket, 'open');
+      for (const message of messages) socket.send(message);
+      return { socket, code };
+    },
+  };
+}
+
+/** Presents a ticket on a raw socket. The `answer` is `greeted`, or the close code. */
+export async function knock(
+  site: Pick<Site, 'intrude'>,
+  fields: object,
+  options?: Parameters<Site['intrude']>[1],
+) {
+  const ticket = JSON.stringify({ v: 1, cluster: 'list', ...fields });
+  const { socket, code } = await site.intrude([ticket], options);
+  const answer = await Promise.race([code, once(socket, 'message').then(() => 'greeted')]);
+  return { socket, code, answer };
+}
