@@ -3,6 +3,7 @@
 //
 // - Each block is a module. If its first line is `// name.ts`, other blocks on the page can import
 //   it as './name.ts'. The same goes for the page's embedded samples.
+// - A JavaScript block whose first line is `// name.js` can be imported too, but is not checked.
 // - Embedded copies, whose fences have a `[title]`, are skipped: their sources are already checked.
 // - An HTML comment that starts with `declare` holds global declarations for its page.
 import { execFileSync } from 'node:child_process';
@@ -15,12 +16,14 @@ import { root, tool } from './workspace.mjs';
 /** Snippets exist only in memory, at a path from which the site's dependencies resolve. */
 const FOLDER = path.join(root, 'docs').replaceAll('\\', '/');
 const BLOCK = /^[ \t]*(`{3,})(tsx?|typescript)\b(?! \[).*\n([\s\S]*?)^[ \t]*\1/gm;
+const NAMED_SCRIPT = /^```js\n(\/\/ (\w+\.js)\n[\s\S]*?)^```/gm;
 const DECLARATIONS = /<!-- declare\n([\s\S]*?)-->/g;
 
 const { options } = ts.convertCompilerOptionsFromJson(
   {
     strict: true,
     noEmit: true,
+    allowJs: true,
     target: 'esnext',
     module: 'preserve',
     moduleDetection: 'force',
@@ -58,6 +61,7 @@ function extract(file) {
     const name = /^\s*\/\/ (\w[\w./-]*\.tsx?)\b/.exec(code)?.[1];
     add(name ?? `snippet.${language === 'tsx' ? 'tsx' : 'ts'}`, match, code);
   }
+  for (const match of text.matchAll(NAMED_SCRIPT)) add(match[2], match, match[1]);
   for (const match of text.matchAll(SAMPLES)) {
     for (const name of samplePaths(match[0]).filter((name) => /\.tsx?$/.test(name))) {
       const source = JSON.stringify(path.resolve(file, '..', name));

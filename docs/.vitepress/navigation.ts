@@ -56,6 +56,7 @@ export const sidebar: DefaultTheme.Sidebar = {
       editor: 'A shared editor',
       yjs: 'Yjs',
       signaling: 'Deploy rooms and devices',
+      'room-server': 'A room on your server',
     }),
     group('In your app', 'guide', {
       'choosing-an-api': 'Choosing an API',

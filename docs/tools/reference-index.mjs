@@ -36,7 +36,8 @@ const USES = [
     tasks: {
       'Share one state among devices': 'room/joinRoom',
       "Make the page's link the invitation": 'room/secretFromUrl',
-      'Keep the room on a server': 'room/cloudflare/durableRoom',
+      'Keep the room on a Node server': 'room/node/createRoomServer',
+      'Keep the room on Cloudflare': 'room/cloudflare/durableRoom',
       'Use it in React': 'react/useRoom',
     },
     types: ['room/Room', 'room/RoomOptions', 'room/Presence'],

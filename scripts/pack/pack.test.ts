@@ -187,11 +187,12 @@ describe('a blank project', () => {
 
 describe('a blank project that installs a room, as `npm run pack` says', () => {
   const project = path.join(scratch, 'room');
-  const guide = (marker: string) => readSnippet('docs/guide/edge-workers.md', marker);
+  const guide = (marker: string) => readSnippet('docs/guide/room-server.md', marker);
   const sources = {
     'readme.ts': readSnippet('README.md', 'joinRoom('),
     'page.ts': guide('secretFromUrl()'),
-    'cinema.ts': guide('// cinema.ts'),
+    'cinema.js': guide('// cinema.js'),
+    'server.js': guide('// server.js'),
     'worker.ts': guide('// worker.ts'),
   };
 
@@ -217,7 +218,7 @@ describe('a blank project that installs a room, as `npm run pack` says', () => {
   }
 
   test("compiles the README's room and the guide's Worker, which import no other package", async () => {
-    const imported = Object.values(sources).flatMap((source) => source.match(/@doyen\/\w+/g));
+    const imported = Object.values(sources).flatMap((source) => source.match(/@doyen\/\w+/g) ?? []);
     expect(new Set(imported)).toEqual(new Set(['@doyen/room']));
     const app = `declare const button: HTMLButtonElement;
       declare const output: HTMLOutputElement;
@@ -225,15 +226,21 @@ describe('a blank project that installs a room, as `npm run pack` says', () => {
       declare function render(value: unknown): void;`;
     writeFileSync(path.join(project, 'app.d.ts'), app);
     const options = ['--strict', '--target', 'es2022', '--module', 'nodenext', '--noEmit'];
-    const files = ['--allowImportingTsExtensions', 'app.d.ts', ...Object.keys(sources)];
+    const files = ['--allowJs', 'app.d.ts', 'readme.ts', 'page.ts', 'worker.ts'];
     await succeed(run(tool('typescript', 'tsc'), [...options, ...files], project));
   });
 
   test("compiles the Worker against Cloudflare's types, without the DOM's", async () => {
     const options = ['--strict', '--target', 'es2022', '--module', 'nodenext', '--noEmit'];
     const types = ['--lib', 'es2023', '--types', WORKER_TYPES, '--skipLibCheck', 'false'];
-    const all = [...options, ...types, '--allowImportingTsExtensions', 'worker.ts'];
+    const all = [...options, ...types, '--allowJs', 'worker.ts'];
     await succeed(run(tool('typescript', 'tsc'), all, project));
+  });
+
+  test("runs the guide's server with node, without pg", async () => {
+    const server = sources['server.js'].replace('8787', '0');
+    writeFileSync(path.join(project, 'once.js'), `${server}\nawait rooms.close();`);
+    expect(await succeed(command(process.execPath, ['once.js'], { cwd: project, quiet: true }))).toContain('Rooms are saved in');
   });
 
   test('bundles no WebRTC into the Worker, even if it creates secrets', async () => {
@@ -247,7 +254,7 @@ describe('a blank project that installs a room, as `npm run pack` says', () => {
   test('bundles no server code into a page', async () => {
     const files = await bundledFiles("export * from '@doyen/room';");
     expect(files).toContain('@doyen/webrtc/');
-    expect(files).not.toMatch(/\/(cloudflare|ws)\/|@doyen\/signaling\/dist\/(hub|node|cluster)\//);
+    expect(files).not.toMatch(/\/(cloudflare|ws)\/|@doyen\/room\/dist\/(node|server)\/|@doyen\/signaling\/dist\/(hub|node|cluster)\//);
   });
 });
 
