@@ -94,6 +94,19 @@ export class Office {
     return tab;
   }
 
+  /** Opens a tab that never replaces a blocked leader, because it waits for the locks that it would steal. */
+  async newPatientTab(): Promise<Tab> {
+    const tab = await this.newTab();
+    await tab.evaluate(() => {
+      const { locks } = navigator;
+      locks.request = new Proxy(locks.request, {
+        apply: (request, _, [name, options, ...rest]) =>
+          Reflect.apply(request, locks, [name, options.steal ? {} : options, ...rest]),
+      });
+    });
+    return tab;
+  }
+
   /** Opens a document without waiting for it. With Hocuspocus 3, two tabs share only if their documents differ. */
   async begin(name: string, { tab, ...options }: Partial<Entry> & { tab?: Tab } = {}) {
     const room = this.server.kind === 'hocuspocus-3' ? name : 'doc';

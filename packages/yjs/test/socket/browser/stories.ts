@@ -154,7 +154,11 @@ function describeConnections(start: () => Promise<Office>, isShared: boolean): v
     const first = await office.open('first', { room: 'large' });
     const room = office.server.kind === 'hocuspocus-3' ? 'other' : 'large';
     (await office.server.document(room)).getText('text').insert(0, 'x'.repeat(20e6));
-    const second = await office.begin('second', { room });
+    // A newcomer waits only 10 s for a leader that is still decoding the text.
+    if (room === 'large') await first.until({ letters: '20000000' });
+    // Decoding can also block the first tab for longer than a takeover (B7). The second would then lead,
+    // and the first would be the one that needs a plain socket.
+    const second = await office.begin('second', { room, tab: await office.newPatientTab() });
     await second.until({ syncedLength: 20e6 });
     await first.until({ statuses: ['connected'] });
     const warnings = await second.run(() => app.warnings);
