@@ -173,6 +173,25 @@ describe('a topic', () => {
     expect(cleanUp).toHaveBeenCalledOnce();
   });
 
+  it.each(['times out', 'is reopened'])(
+    "H20: keeps a late cleanup function from ending the next run's subscription when it %s",
+    async (how) => {
+      const slow = withResolvers<() => void>();
+      const cleanUp = vi.fn();
+      const handler = vi.fn().mockReturnValueOnce(slow.promise);
+      const { second, pass, until } = await setUp(handler);
+      const { heard, stop } = listen(second, 'a');
+      await until(() => handler.mock.calls.length === 1);
+      if (how === 'is reopened') second.chat.reopen({ force: true });
+      await until(() => heard.includes('gap'));
+      slow.resolve(cleanUp);
+      await pass(250);
+      expect(cleanUp).not.toHaveBeenCalled();
+      stop();
+      await until(() => cleanUp.mock.calls.length === 1);
+    },
+  );
+
   it('H20: keeps a keyed resource open by itself, and belongs to one key', async () => {
     const { pass } = fakeTabsAndTime();
     const chat = shared(
@@ -383,6 +402,18 @@ describe('a topic that fails', () => {
     late.stop();
     await pass(30_000);
     expect(requests.filter((request) => request === 'join a')).toHaveLength(4);
+  });
+
+  it('H20b: is tried again immediately for a new first listener', async () => {
+    const { second, refused, pass, until } = await setUp();
+    refused.add('a');
+    const { errors, stop } = listen(second, 'a');
+    await until(() => errors.length === 5);
+    refused.clear();
+    stop();
+    const { heard } = listen(second, 'a');
+    await pass(1000);
+    expect(heard).toEqual(['gap']);
   });
 
   it('H20b: includes a handler that never resolves', async () => {

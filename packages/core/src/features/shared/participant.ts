@@ -53,8 +53,7 @@ export class Participant {
   readonly #events: Events;
   readonly #preference: SharedWorkerPreference;
   readonly #warnings = new FaultWarnings();
-  /** Those of the factory's latest run in this tab. */
-  #topics: Topics | undefined;
+  readonly #topics = new Topics();
   #hasValue = false;
   /** Whether a gap is waiting to be reported. */
   #hasGap = false;
@@ -88,7 +87,7 @@ export class Participant {
       get openTimeoutMs() {
         return definition.openTimeoutMs;
       },
-      builtIns: new Map([[TOPIC_METHOD, (topic) => this.#topics?.read(topic)]]),
+      builtIns: new Map([[TOPIC_METHOD, this.#topics.read]]),
       mayRecover: () => this.#isAwaitingTurn,
       outlivesNode: true,
       onStatusChange: review,
@@ -286,7 +285,6 @@ export class Participant {
       mayHaveMissed = false;
     };
     this.#events.start();
-    this.#topics = new Topics({ name, openTimeoutMs, signal, clock: this.node.engine.host });
     try {
       const result = await factory({
         key: this.#key,
@@ -302,7 +300,7 @@ export class Participant {
           onConnected();
           if (!signal.aborted) this.#events.emit(event);
         },
-        onTopic: this.#topics.onTopic,
+        onTopic: this.#topics.open(signal, { name, openTimeoutMs, clock: this.node.engine.host }),
         resumed: () => {
           mayHaveMissed = false;
         },

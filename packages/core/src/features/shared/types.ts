@@ -87,7 +87,8 @@ export interface TopicContext<Event = unknown> {
   readonly topic: string;
   /**
    * Passes a copy of `event` to this topic's listeners in every tab. Until the handler has resolved, the latest
-   * 16 MiB are held. Events keep their order within a topic, but not across topics.
+   * 16 MiB are held. Events keep their order within a topic. Other topics' events, published values and
+   * the results of calls can overtake them.
    *
    * @throws TypeError if the event is not structured-cloneable.
    */
@@ -136,7 +137,8 @@ export interface ListenOptions {
    * failure of the whole resource is in its `status` instead.
    *
    * The code is `resource-failed` with the handler's error as `cause`, `timeout` if the handler has not
-   * resolved in time, or `not-found` if the factory has not called `onTopic()`.
+   * resolved in time, or `not-found` if the factory has not called `onTopic()`. If the handler blocks its worker
+   * or one leader after another, it is `hung` or `interrupted`.
    * @defaultValue logs the error, unless it repeats the previous one
    */
   readonly onError?: ((error: DoyenError) => unknown) | undefined;

@@ -12,11 +12,14 @@ export interface TopicHost {
   /** The resource's name. */
   readonly name: string;
   readonly openTimeoutMs: number;
-  readonly signal: AbortSignal;
   readonly clock: Pick<Clock, 'now' | 'alarm'> & { random(): number };
+  readonly handler: TopicHandler;
+  /** The signal of a topic's latest run, which may be on a later connection. */
+  signalOf(topic: string): AbortSignal | undefined;
+  onClose(topic: string): void;
 }
 
-/** `failed` waits for the next run. Only a `live` topic ends as soon as it has no readers. */
+/** `failed` waits for the next run. */
 type State =
   | { readonly type: 'subscribing'; readonly held: Entry[]; heldCost: number }
   | { readonly type: 'live'; readonly since: number }
@@ -26,22 +29,22 @@ type State =
 export class Topic {
   readonly #topic: string;
   readonly #host: TopicHost;
-  readonly #handler: TopicHandler<unknown>;
-  readonly #onClose: () => void;
   readonly #readers = new Set<Reader>();
   readonly #backoff = new RestartBackoff();
-  /** `undefined` before the first run. */
+  /** `undefined` before the first run, and once the topic has closed. */
   #state: State | undefined;
   /** The latest run's. Whatever ends that run aborts it. */
   #controller: AbortController | undefined;
   /** The deadline while subscribing, and the backoff after a failure. */
   #cancelAlarm: (() => void) | undefined;
 
-  constructor(topic: string, host: TopicHost, handler: TopicHandler<unknown>, onClose: () => void) {
+  constructor(topic: string, host: TopicHost) {
     this.#topic = topic;
     this.#host = host;
-    this.#handler = handler;
-    this.#onClose = onClose;
+  }
+
+  get signal(): AbortSignal | undefined {
+    return this.#controller?.signal;
   }
 
   read(): Reader {
@@ -50,7 +53,7 @@ export class Topic {
       onClose: () => {
         this.#readers.delete(reader);
         // While subscribing, the handler's leave could overtake its join, and the server would keep it.
-        if (this.#state?.type === 'live') this.#closeIfUnread();
+        if (this.#state && this.#state.type !== 'subscribing') this.#closeIfUnread();
       },
     });
     this.#readers.add(reader);
@@ -61,7 +64,8 @@ export class Topic {
 
   close(reason: unknown): void {
     this.#cancelAlarm?.();
-    this.#onClose();
+    this.#state = undefined;
+    this.#host.onClose(this.#topic);
     this.#controller?.abort(reason);
   }
 
@@ -72,7 +76,7 @@ export class Topic {
   }
 
   async #run(): Promise<void> {
-    const { clock, openTimeoutMs } = this.#host;
+    const { clock, openTimeoutMs, handler, signalOf } = this.#host;
     const held: Entry[] = [];
     this.#controller = new AbortController();
     this.#state = { type: 'subscribing', held, heldCost: 0 };
@@ -85,7 +89,9 @@ export class Topic {
       fail(new DoyenError('timeout', message));
     }, openTimeoutMs);
     try {
-      methodsOf(await this.#handler({ topic: this.#topic, emit, fail, signal }), signal);
+      const result = await handler({ topic: this.#topic, emit, fail, signal });
+      // If this run has been replaced, its cleanup waits for the later one, whose subscription it would end.
+      methodsOf(result, signalOf(this.#topic) ?? signal);
     } catch (error) {
       fail(error);
     }
@@ -116,10 +122,9 @@ export class Topic {
     this.#state = { type: 'failed', entry };
     this.#broadcast(entry);
     this.#cancelAlarm?.();
-    this.#cancelAlarm = clock.alarm(
-      () => (this.#readers.size > 0 ? void this.#run() : this.close(error)),
-      this.#backoff.nextDelayMs(clock.random()),
-    );
+    if (this.#readers.size === 0) return this.close(error);
+    const delayMs = this.#backoff.nextDelayMs(clock.random());
+    this.#cancelAlarm = clock.alarm(() => void this.#run(), delayMs);
     // Last, because an abort listener may close the whole resource, which must cancel the alarm.
     this.#controller?.abort(error);
   }

@@ -1,48 +1,54 @@
 import { DoyenError } from '../../../base/error.ts';
 import { checkValue, FUNCTION } from '../../../base/validation.ts';
-import type { TopicHandler } from '../types.ts';
+import type { SharedContext, TopicHandler } from '../types.ts';
 import type { Reader } from './reader.ts';
 import { Topic, type TopicHost } from './topic.ts';
 
 /** The method that streams a topic. No application can have it, because names with `_` are hidden. */
 export const TOPIC_METHOD = '_listen';
 
-/** The topics of one run of a factory. */
+/** The topics that a page or a worker serves while it leads. */
 export class Topics {
-  readonly #host: TopicHost;
   readonly #topics = new Map<string, Topic>();
-  #handler: TopicHandler<unknown> | undefined;
+  /** That of the factory's latest run. */
+  #host: TopicHost | undefined;
 
-  constructor(host: TopicHost) {
+  /** Begins a run of the factory, whose topics end with `signal`. Returns its `onTopic()`. */
+  open(
+    signal: AbortSignal,
+    options: Pick<TopicHost, 'name' | 'openTimeoutMs' | 'clock'>,
+  ): SharedContext['onTopic'] {
+    const host = {
+      ...options,
+      handler: missingHandler as TopicHandler,
+      signalOf: (topic: string) => this.#topics.get(topic)?.signal,
+      onClose: (topic: string) => this.#topics.delete(topic),
+    };
     this.#host = host;
-    host.signal.addEventListener('abort', () => {
-      for (const topic of this.#topics.values()) topic.close(host.signal.reason);
+    signal.addEventListener('abort', () => {
+      for (const topic of this.#topics.values()) topic.close(signal.reason);
     });
+    return (handler) => {
+      checkValue('handler', handler, FUNCTION, 'onTopic()');
+      if (host.handler !== missingHandler) {
+        const message = 'onTopic() was called twice. Pass one handler that serves all topics.';
+        throw new DoyenError('invalid-state', message);
+      }
+      host.handler = handler;
+    };
   }
 
-  readonly onTopic = (handler: TopicHandler<unknown>): void => {
-    checkValue('handler', handler, FUNCTION, 'onTopic()');
-    if (this.#handler) {
-      const message = 'onTopic() was called twice. Pass one handler that serves all topics.';
-      throw new DoyenError('invalid-state', message);
-    }
-    this.#handler = handler;
-  };
-
+  /** Like any method, this is called only while the resource is open. */
   readonly read = (input: unknown): Reader => {
-    this.#host.signal.throwIfAborted();
     const name = String(input);
-    const topic =
-      this.#topics.get(name) ??
-      new Topic(name, this.#host, this.#handle, () => this.#topics.delete(name));
+    const topic = this.#topics.get(name) ?? new Topic(name, this.#host as TopicHost);
     this.#topics.set(name, topic);
     return topic.read();
   };
+}
 
-  readonly #handle: TopicHandler<unknown> = (context) => {
-    if (this.#handler) return this.#handler(context);
-    const message =
-      "the leader's factory has not called onTopic(). Call it there, or listen without a topic.";
-    throw new DoyenError('not-found', message);
-  };
+function missingHandler(): never {
+  const message =
+    "the leader's factory has not called onTopic(). Call it there, or listen without a topic.";
+  throw new DoyenError('not-found', message);
 }

@@ -1,3 +1,4 @@
+import { MAX_TIMER_MS } from '../../../base/clock.ts';
 import { DoyenError } from '../../../base/error.ts';
 import { sleep } from '../../../base/sleep.ts';
 import { checkValue, FUNCTION } from '../../../base/validation.ts';
@@ -71,13 +72,13 @@ interface RunningCall {
 class WorkerServer {
   readonly #page: PageLink;
   readonly #factory: SharedFactory<unknown, unknown>;
+  readonly #topics = new Topics();
   readonly #tasks = new TaskSignal();
   readonly #lifetime = new AbortController();
   readonly #calls = new Map<number, RunningCall>();
   readonly #scopes = new Map<string, { controller: AbortController; scope: CallScope }>();
   #name = '';
   #methods: object = {};
-  #topics: Topics | undefined;
   /** What the factory's cleanup function has returned. */
   #cleanup: unknown;
   /** The first message is being handled. An `abort` must not overtake its call in a batch. */
@@ -135,8 +136,7 @@ class WorkerServer {
         onBlocked: (isBlocked) => this.#page.post({ type: isBlocked ? 'blocked' : 'unblocked' }),
       });
       const { publish, emit } = this.#page;
-      this.#topics = new Topics({ name, openTimeoutMs, signal, clock: CLOCK });
-      const { onTopic } = this.#topics;
+      const onTopic = this.#topics.open(signal, { name, openTimeoutMs, clock: CLOCK });
       const context = {
         ...{ key, epoch, previous, signal, publish, emit, onTopic, fail },
         sleep: (ms: number) => sleep(CLOCK, ms, signal),
@@ -190,7 +190,7 @@ class WorkerServer {
     return this.#takeTurn(id, running, async () => {
       const result =
         method === TOPIC_METHOD
-          ? this.#topics?.read(input)
+          ? this.#topics.read(input)
           : findMethod(this.#methods, method, operation)(input, context);
       // Until this turn ends, an earlier call can resume and block, and this one would get the blame.
       if (result instanceof Promise && this.#calls.size > 1)
@@ -303,7 +303,7 @@ const CLOCK = {
   wallNow: () => Date.now(),
   random: () => Math.random(),
   alarm(callback: () => void, delayMs: number) {
-    const timer = setTimeout(callback, delayMs);
+    const timer = setTimeout(callback, Math.min(delayMs, MAX_TIMER_MS));
     return () => clearTimeout(timer);
   },
 };

@@ -41,6 +41,7 @@ const db = shared('db', fromScript('/database.js'), {
   initial: 0,
   idempotent: ['loop', 'loopLater', 'loopOnWake', 'previous'],
   ...(key === 'visible' && { preferVisible: { afterMs: 500 } }),
+  ...(key === 'topics' && { openTimeoutMs: Infinity }),
   ...(hangTimeoutMs && { workerHangTimeoutMs: Number(hangTimeoutMs) }),
 })(key);
 const heard: unknown[] = [];

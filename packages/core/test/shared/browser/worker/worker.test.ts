@@ -477,7 +477,11 @@ describe.runIf(process.platform === 'linux').each([
   });
 
   it('H20: the worker subscribes once per topic, and so does the next one', async () => {
-    const [first, second, third] = [await open('t'), await open('t'), await open('t')];
+    const [first, second, third] = [
+      await open('topics'),
+      await open('topics'),
+      await open('topics'),
+    ];
     const heard = (tab: TestTab) => expect.poll(() => tab.evaluate(() => page.topics), EVENTUALLY);
     const requests = (topic: string) => events.filter((event) => `${event}`.endsWith(`-${topic}`));
     await second.evaluate(() => page.follow('a'));
