@@ -29,6 +29,12 @@ export const chat = shared('chat', connect, { keyed: true, idempotent: ['history
 
 /** Passes a room's earlier and new messages to `merge`, until the returned function is called. */
 export function follow(user: string, topic: string, merge: (messages: Message[]) => void) {
-  const onGap = () => chat(user).api.history(topic).then(merge, console.error);
-  return chat(user).listen((message) => merge([message]), { topic, onGap });
+  const { api, listen } = chat(user);
+  let isFollowing = true; // the history can arrive after the user has gone to another room
+  const onGap = () => api.history(topic).then((all) => isFollowing && merge(all), console.error);
+  const stop = listen((message) => merge([message]), { topic, onGap });
+  return () => {
+    isFollowing = false;
+    stop();
+  };
 }

@@ -4,10 +4,19 @@ import { chat, follow } from './chat.ts';
 
 showChat(chat(user));
 
-/** By `seq`, because a message can be both in the history and among the new ones. */
-const items = new Map<number, HTMLLIElement>();
+const list = element('#list');
+/** A message can be both in the history and among the new ones. */
+const shown = new Set<number>();
 follow(user, topic, (messages) => {
-  for (const { seq, text } of messages) if (!items.has(seq)) items.set(seq, listItem(text));
-  const sorted = [...items].sort(([a], [b]) => a - b);
-  element('#list').replaceChildren(...sorted.map(([, item]) => item));
+  for (const { seq, text } of messages.filter((message) => !shown.has(message.seq))) {
+    shown.add(seq);
+    // The history can arrive after newer messages.
+    let previous = list.lastElementChild as HTMLElement | null;
+    while (previous && Number(previous.dataset.seq) > seq)
+      previous = previous.previousElementSibling as HTMLElement | null;
+    const item = listItem(text);
+    item.dataset.seq = `${seq}`;
+    if (previous) previous.after(item);
+    else list.prepend(item);
+  }
 });

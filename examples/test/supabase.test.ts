@@ -11,7 +11,7 @@ import { readSnippet } from '../../test-support/snippet.mjs';
 import { PATIENTLY, Tabs } from '../tabs.ts';
 
 const SCOPE = `
-  const [url, anonKey, userId] = [location.origin, 'anon', 'ada'];
+  const [url, anonKey] = [location.origin, 'anon'];
   globalThis.heard = [];
   const render = ({ text }) => heard.push(text);
   const refetch = () => heard.push('gap');`;
@@ -20,7 +20,7 @@ const RECIPE = readSnippet('docs/guide/supabase.md', 'createClient(').replace(
   'location.search.slice(1)',
 );
 const STATUS = `
-  globalThis.resource = live(userId);
+  globalThis.resource = live;
   resource.subscribe(({ status }) => (document.body.dataset.status = status));`;
 
 const { outputFiles } = await build({

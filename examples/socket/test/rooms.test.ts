@@ -142,6 +142,24 @@ it('H20b: a refused room disturbs no other, and is joined once that is allowed',
   await page.close();
 });
 
+it('follow() merges no history once it has been stopped', async () => {
+  const [page] = pagesOf('b') as [Page];
+  const { mayRead } = room;
+  room.mayRead = async (topic) => {
+    await page.evaluate('stopFollowing()');
+    return mayRead(topic);
+  };
+  const merges = await page.evaluate(`import('/socket/chat.ts').then(async ({ follow }) => {
+    let merges = 0;
+    const stop = follow('ada', 'b', () => merges++);
+    await new Promise((resolve) => (globalThis.stopFollowing = () => resolve(stop())));
+    await chat.api.history('b'); // answered after the first
+    return merges;
+  })`);
+  room.mayRead = mayRead;
+  expect(merges).toBe(0);
+});
+
 it('H20a: the socket drops', () =>
   during(async () => {
     for (const socket of server.io.sockets.sockets.values()) socket.conn.close();
