@@ -240,7 +240,9 @@ describe('a blank project that installs a room, as `npm run pack` says', () => {
   test("runs the guide's server with node, without pg", async () => {
     const server = sources['server.js'].replace('8787', '0');
     writeFileSync(path.join(project, 'once.js'), `${server}\nawait rooms.close();`);
-    expect(await succeed(command(process.execPath, ['once.js'], { cwd: project, quiet: true }))).toContain('Rooms are saved in');
+    expect(await succeed(command(process.execPath, ['once.js'], quiet(project)))).toContain(
+      'Rooms are saved in',
+    );
   });
 
   test('bundles no WebRTC into the Worker, even if it creates secrets', async () => {
@@ -254,7 +256,9 @@ describe('a blank project that installs a room, as `npm run pack` says', () => {
   test('bundles no server code into a page', async () => {
     const files = await bundledFiles("export * from '@doyen/room';");
     expect(files).toContain('@doyen/webrtc/');
-    expect(files).not.toMatch(/\/(cloudflare|ws)\/|@doyen\/room\/dist\/(node|server)\/|@doyen\/signaling\/dist\/(hub|node|cluster)\//);
+    expect(files).not.toMatch(
+      /\/(cloudflare|ws)\/|@doyen\/room\/dist\/(node|server)\/|@doyen\/signaling\/dist\/(hub|node|cluster)\//,
+    );
   });
 });
 

@@ -5,18 +5,15 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { roomIdOf } from '@doyen/room/cloudflare';
 import { transform } from 'esbuild';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { startWorkerd } from '../../../../scripts/workerd.mjs';
 import { root } from '../../../../scripts/workspace.mjs';
-import { readSnippet } from '../../../../test-support/snippet.mjs';
 import { createSecret, joinRoom, type Room } from '../../src/index.ts';
+import { CINEMA, GUIDE, open, snippet } from '../server/guide.ts';
 
-const GUIDE = 'docs/guide/edge-workers.md';
-const CINEMA = readSnippet(GUIDE, '// cinema.ts');
-const WORKER = readSnippet(GUIDE, '// worker.ts');
+const WORKER = snippet('// worker.ts');
 const ROOM_CLASS = /^export class Room.*^\}\)\) \{\}$/ms;
 
 /** Serves a Worker with the binding in the guide's `wrangler.jsonc`. */
@@ -27,7 +24,7 @@ async function serve(worker: string, vars: Record<string, string> = {}, definiti
   const folder = mkdtempSync(path.join(tmpdir(), 'doyen-guide-'));
   const cinema = path.join(folder, 'cinema.ts');
   writeFileSync(cinema, definition);
-  const contents = worker.replace("'./cinema.ts'", JSON.stringify(cinema));
+  const contents = worker.replace("'./cinema.js'", JSON.stringify(cinema));
   const source = { stdin: { contents, loader: 'ts', resolveDir: import.meta.dirname } } as const;
   const workerd = await startWorkerd({ folder, source, objects: { [name]: class_name }, vars });
   onTestFinished(async () => {
@@ -35,31 +32,6 @@ async function serve(worker: string, vars: Record<string, string> = {}, definiti
     rmSync(folder, { recursive: true });
   });
   return { port: workerd.port, kill: () => workerd.kill() };
-}
-
-/** Runs the code block that contains `marker` as a page at `origin`, whose sockets lead to `port`. */
-async function open(
-  marker: string,
-  { port, origin }: { port: number; origin: string },
-  globals: object,
-) {
-  class PageSocket extends WebSocket {
-    constructor(url: string) {
-      super(`ws://127.0.0.1:${port}${new URL(url).pathname}`, { origin });
-    }
-  }
-  const join: typeof joinRoom = (options) =>
-    joinRoom({ ...options, WebSocket: PageSocket, persist: false });
-  const scope = { ...globals, joinRoom: join };
-  const page = (CINEMA + readSnippet(GUIDE, marker)).replace(/^import .*|^export /gm, '');
-  const { code } = await transform(page, { loader: 'ts' });
-  const run = new Function(
-    ...Object.keys(scope),
-    `return (async () => { ${code}; return Object.assign(room, typeof buy === 'function' && { buy }); })()`,
-  );
-  const room = await run(...Object.values(scope));
-  onTestFinished(() => room.node.leave());
-  return room;
 }
 
 test("D4: the guide's private room needs no login server", async () => {
@@ -93,17 +65,16 @@ test("D3c: the guide's login names the buyer, and asks the app about the room", 
   const rooms: Record<string, string> = { ann: 'cinema', eve: 'opera' };
   const app = createServer(({ url, headers }, response) => {
     const user = String(headers.authorization).replace('Bearer token-', '');
-    const isAllowed = url === `/session?room=${roomIdOf(rooms[user] ?? '')}`;
+    const isAllowed = url === `/session?cluster=${rooms[user]}`;
     response.writeHead(isAllowed ? 200 : 403).end(JSON.stringify({ user }));
   });
   await once(app.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void app.close());
   const origin = `http://127.0.0.1:${(app.address() as AddressInfo).port}`;
-  const worker = WORKER.replace(ROOM_CLASS, () =>
-    String(ROOM_CLASS.exec(readSnippet(GUIDE, '/session'))),
-  );
+  const worker = WORKER.replace(ROOM_CLASS, () => String(ROOM_CLASS.exec(snippet('/session'))));
   const site = { ...(await serve(worker, { APP: origin })), origin };
-  const visit = (user: string) => open('getToken', site, { user, getToken: () => `token-${user}` });
+  const visit = (user: string) =>
+    open('app.example/rooms', site, { user }, { token: () => `token-${user}` });
   const ann = await visit('ann');
   await ann.actions.buy('A1');
   expect([ann.status, ann.value]).toEqual(['connected', { sold: { A1: 'ann' } }]);
@@ -111,7 +82,7 @@ test("D3c: the guide's login names the buyer, and asks the app about the room", 
 });
 
 test("D27: the guide's board has an owner, an editor and a viewer", async () => {
-  const board = readSnippet(GUIDE, '// board.ts').replace('const board', 'const cinema');
+  const board = snippet('// board.ts').replace('const board', 'const cinema');
   const worker = WORKER.replace('() => true', '({ token }) => ({ user: token })');
   const { port } = await serve(worker, {}, board);
   const { code } = await transform(board, { loader: 'ts' });

@@ -11,6 +11,9 @@ const pool = DATABASE_URL && new pg.Pool({ connectionString: DATABASE_URL, idleT
 /** Awaited before each write. */
 let beforeWrite = () => undefined;
 let endOutage = () => undefined;
+/** Makes this instance believe that it still has its lease and its rooms. */
+let isFakingRenewals = false;
+let lastRenewal;
 const { open } = files;
 files.open = async (file, flags) => {
   if (flags !== 'r') await beforeWrite();
@@ -21,7 +24,9 @@ const database = pool && {
   off: pool.off.bind(pool),
   async query(config) {
     if (/(into|update) doyen_(entries|records)/.test(config.text)) await beforeWrite();
-    return pool.query(config);
+    if (!config.text.includes('into doyen_instances')) return pool.query(config);
+    if (!isFakingRenewals) lastRenewal = await pool.query(config);
+    return lastRenewal;
   },
 };
 
@@ -66,6 +71,10 @@ try {
     ...storage,
     remove: (room, user) => rooms.removeMembers(user ? { room, user } : { room }),
     delete: (room, other) => rooms.deleteRoom(other ?? room),
+    async fakeRenewals() {
+      while (!lastRenewal?.rows.length) await new Promise((resolve) => setTimeout(resolve, 50));
+      isFakingRenewals = true;
+    },
     setStorageDown(_, how) {
       endOutage();
       const ended = new Promise((resolve) => (endOutage = resolve));

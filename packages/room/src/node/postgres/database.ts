@@ -46,8 +46,9 @@ export class Database {
 }
 
 // Without the lock, instances that start together would collide in the catalog. Row-level security does not apply
-// to the tables' owner, but hides them from an API that exposes every table, as Supabase's does.
-const SCHEMA = `do $$ begin
+// to the tables' owner, but hides them from an API that exposes every table, as Supabase's does. Enabling it a
+// second time could deadlock with another instance's first statements.
+const SCHEMA = `do $$ declare created regclass; begin
   perform pg_advisory_xact_lock(hashtext('doyen'));
   create table if not exists doyen_instances (
     id text primary key, url text, expires_at timestamptz not null);
@@ -58,10 +59,11 @@ const SCHEMA = `do $$ begin
   create table if not exists doyen_entries (
     room text, key text, position bigint, journal text not null, entry text not null,
     primary key (room, key, position));
-  alter table doyen_instances enable row level security;
-  alter table doyen_claims enable row level security;
-  alter table doyen_records enable row level security;
-  alter table doyen_entries enable row level security;
+  for created in select oid from pg_class where not relrowsecurity
+    and oid = any('{doyen_instances, doyen_claims, doyen_records, doyen_entries}'::regclass[])
+  loop
+    execute format('alter table %s enable row level security', created);
+  end loop;
 end $$`;
 
 const UNDEFINED_TABLE = '42P01';

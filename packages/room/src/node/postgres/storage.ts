@@ -69,15 +69,19 @@ export class PostgresStorage implements RoomStorage {
     );
   }
 
-  /** An instance can always replace its own claim. Otherwise a failed release would lock the room. */
+  /**
+   * An instance can always replace its own claim, or a failed release would lock the room. Another's must be in the
+   * statement's snapshot, because one that was made a moment later would seem to have no lease.
+   */
   async claim(room: string, onLost: () => void): Promise<Claim | null> {
     await this.#ensureLease();
     const claim = randomUUID();
     const rows = await this.#database.query(
       `insert into doyen_claims as old values ($1, $2, $3)
        on conflict (room) do update set instance = $2, claim = $3
-       where old.instance = $2
-          or not exists (select from doyen_instances where id = old.instance and expires_at > now())
+       where old.instance = $2 or old.claim = (
+         select claim from doyen_claims where room = $1
+         and not exists (select from doyen_instances where id = instance and expires_at > now()))
        returning 1`,
       room,
       this.#self.id,

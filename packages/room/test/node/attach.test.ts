@@ -1,0 +1,127 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { type AddressInfo, connect } from 'node:net';
+import { createSignalingServer } from '@doyen/signaling/node';
+import pg from 'pg';
+import { createServer as createVite } from 'vite';
+import { expect, type TestContext, test, vi } from 'vitest';
+import { WebSocket, WebSocketServer } from 'ws';
+import { createRoomServer, type RoomServerOptions, roomIdOf } from '../../src/node/index.ts';
+import { createFolder, knock, visitorsOf } from '../server/site.ts';
+
+const actions = { add: (list: string[], item: string) => list.push(item) };
+const LIST = { initial: [] as string[], actions, authorize: () => true };
+
+async function setUp(
+  context: TestContext,
+  options: Partial<RoomServerOptions<string[], typeof actions>> = {},
+) {
+  const http = createServer((_request, response) => response.end('the app'));
+  const directory = createFolder(context);
+  const onError = vi.fn();
+  const rooms = createRoomServer({ ...LIST, directory, onError, ...options });
+  rooms.attach(http);
+  await once(http.listen(0, '127.0.0.1'), 'listening');
+  context.onTestFinished(async () => {
+    await rooms.close();
+    http.close().closeAllConnections();
+  });
+  const { port } = http.address() as AddressInfo;
+  /** Resolves to `open`, or to the error with the response's status. */
+  async function dial(path: string, protocol?: string) {
+    const socket = new WebSocket(`ws://127.0.0.1:${port}${path}`, protocol);
+    const result = await once(socket, 'open').then(() => 'open', String);
+    socket.terminate();
+    return result;
+  }
+  return { http, rooms, directory, port, onError, dial, ...visitorsOf(port, context) };
+}
+
+test("D44: attach() leaves the app's routes and sockets alone, and those of signaling and Vite", async (context) => {
+  const { http, directory, port, host, visit, dial, onError } = await setUp(context);
+  const signaling = createSignalingServer();
+  signaling.attach(http);
+  const own = new WebSocketServer({ noServer: true });
+  http.on('upgrade', (request, socket, head) => {
+    if (request.url === '/rooms/a/chat') own.handleUpgrade(request, socket, head, () => undefined);
+  });
+  const server = { middlewareMode: true, hmr: { server: http }, watch: null };
+  const vite = await createVite({ root: directory, configFile: false, logLevel: 'silent', server });
+  context.onTestFinished(async () => void (await Promise.all([vite.close(), signaling.close()])));
+
+  expect(await (await fetch(`http://${host}/rooms/list`)).text()).toBe('the app');
+  expect(await dial('/rooms/a/chat')).toBe('open');
+  expect(await dial(`/v1/rooms/${roomIdOf('list')}`)).toBe('open');
+  expect(await dial('/', 'vite-hmr')).toBe('open');
+  // Nobody wants this socket. Its reset would otherwise be an uncaught exception.
+  const stray = connect(port, '127.0.0.1');
+  stray.write(
+    'GET /stray HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n',
+  );
+  const [, socket] = await once(http, 'upgrade');
+  stray.resetAndDestroy();
+  await new Promise((resolve) => socket.resume().on('close', resolve));
+  expect(await (await visit('ann')).actions.add('x', { final: true })).toBe(1);
+  expect(onError).not.toHaveBeenCalled();
+});
+
+test('D44: as the only listener, it refuses other upgrades, and after close() its own', async (context) => {
+  const { rooms, dial, http } = await setUp(context, { path: '/api/live' });
+  expect(await dial('/api/live/list?a=/b')).toBe('open');
+  for (const path of ['/rooms/list', '/api/live', '/api/live/%ff', '//api/live/list'])
+    expect(await dial(path)).toContain('404');
+  await Promise.all([rooms.close(), rooms.close()]);
+  expect(http.listenerCount('upgrade')).toBe(0);
+  await expect(rooms.deleteRoom(roomIdOf('list'))).rejects.toThrow('has been closed');
+});
+
+test("says what to do if the app's own WebSocketServer refuses a room's socket", async (context) => {
+  const { http, dial, onError } = await setUp(context);
+  new WebSocketServer({ server: http, path: '/chat' });
+  expect(await dial('/rooms/list')).toContain('400');
+  await expect.poll(() => String(onError.mock.calls)).toContain('noServer: true');
+});
+
+test('D43: an outsider can neither pose as an instance nor choose its address', async (context) => {
+  const authorize = vi.fn(() => true);
+  const site = await setUp(context, { authorize });
+  const ann = await site.visit('ann');
+  const purposeOf = (purpose: object) => encodeURIComponent(JSON.stringify(purpose));
+  for (const id of ['', 'undefined', crypto.randomUUID()]) {
+    const headers = { 'doyen-instance': id, 'doyen-purpose': purposeOf({ type: 'vacate' }) };
+    await expect(site.intrude([], { headers })).rejects.toThrow('403');
+  }
+  const visit = { type: 'visit', address: '192.0.2.1', host: 'evil.example' };
+  await knock(site, {}, { headers: { 'doyen-purpose': purposeOf(visit) } });
+  expect(authorize).toHaveBeenLastCalledWith(expect.objectContaining({ address: '127.0.0.1' }));
+  await ann.actions.add('still here', { final: true });
+});
+
+test('D32: close() reports the last change', async (context) => {
+  const onChange = vi.fn();
+  const { rooms, visit } = await setUp(context, { onChange });
+  const ann = await visit('ann');
+  for (const item of ['a', 'b', 'c']) await ann.actions.add(item);
+  await rooms.close();
+  expect(onChange.mock.lastCall?.[0].value).toEqual(['a', 'b', 'c']);
+});
+
+test('refuses invalid options and arguments', async (context) => {
+  const create = (options: object) => () => createRoomServer({ ...LIST, ...options });
+  expect(create({ authorize: undefined })).toThrow(/authorize must be a function/);
+  expect(create({ onChange: 1 })).toThrow(TypeError);
+  expect(create({ secret: 'a' })).toThrow(/unknown option "secret"/);
+  expect(create({ origins: ['app.example'] })).toThrow(/origins\[0\]/);
+  expect(create({ path: 'rooms/' })).toThrow(/path must be/);
+  expect(create({ directory: '' })).toThrow(/directory must be/);
+  expect(create({ instanceUrl: '10.0.0.5:3000' })).toThrow(/instanceUrl must be/);
+  for (const database of ['postgres://localhost', new pg.Client()])
+    expect(create({ database })).toThrow(/database must be a Pool/);
+  expect(create({ database: new pg.Pool(), directory: 'a' })).toThrow(/not both/);
+  const { rooms } = await setUp(context);
+  expect(() => rooms.attach({ on: () => undefined } as never)).toThrow(/HTTP server/);
+  await expect(rooms.listen({ port: -1 })).rejects.toThrow(RangeError);
+  await expect(rooms.deleteRoom('../list')).rejects.toThrow('roomIdOf(cluster)');
+  const who = { room: roomIdOf('list'), user: undefined as never };
+  await expect(rooms.removeMembers(who)).rejects.toThrow(TypeError);
+});

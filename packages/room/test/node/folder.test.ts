@@ -1,0 +1,84 @@
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { roomIdOf } from '@doyen/core/internal';
+import { type TestContext, test } from 'vitest';
+import { createRoomServer } from '../../src/node/index.ts';
+import { createFolder, SOON, visitorsOf } from '../server/site.ts';
+import { prepareProgram } from './process.ts';
+import { takeTickets } from './tickets.ts';
+
+const startProgram = await prepareProgram();
+
+function setUp(context: TestContext) {
+  const DIRECTORY = createFolder(context);
+  async function start(port = 0) {
+    const server = await startProgram(port, { DIRECTORY });
+    context.onTestFinished(async () => void (await server.kill()));
+    return { ...server, ...visitorsOf(server.port, context) };
+  }
+  return { start, directory: DIRECTORY };
+}
+
+test.concurrent('D40: a kill -9 loses no confirmed call, and the next process starts by itself', async (context) => {
+  const { start } = setUp(context);
+  const first = await start();
+  const tickets = await takeTickets(first, context);
+  await first.kill();
+  await start(first.port);
+  await tickets.check();
+});
+
+test.concurrent('D40: a process that wakes to find its lock taken confirms nothing more', async (context) => {
+  const { expect } = context;
+  const { start } = setUp(context);
+  const first = await start();
+  const ann = await first.visit('ann');
+  await ann.actions.add('ann');
+  first.freeze();
+  const second = await start();
+  const bob = await second.visit('bob');
+  await bob.actions.add('bob');
+  const late = ann.actions.add('late', { final: true });
+  first.resume();
+  await expect(late).rejects.toMatchObject({ code: 'interrupted' });
+  await expect
+    .poll(() => first.ask('errors'), SOON)
+    .toContainEqual(expect.stringContaining('has lost its lock'));
+  await first.stop();
+  await bob.actions.add('after');
+  expect([bob.value, await second.ask('errors')]).toEqual([['ann', 'bob', 'after'], []]);
+});
+
+test.concurrent('D40: a second server waits 15 s, and then says to use a database', async (context) => {
+  const { expect } = context;
+  const { start, directory } = setUp(context);
+  await start();
+  const second = createRoomServer({ initial: {}, actions: {}, authorize: () => true, directory });
+  context.onTestFinished(() => second.close());
+  const startedAt = performance.now();
+  await expect(second.listen()).rejects.toThrow(/another process .* pass a database/);
+  expect(performance.now() - startedAt).toBeGreaterThan(15_000);
+});
+
+test.concurrent("D5: one room's damaged file closes only that room, and is left untouched", async (context) => {
+  const { expect } = context;
+  const { start, directory } = setUp(context);
+  const first = await start();
+  const ann = await first.visit('ann');
+  for (const item of ['one', 'two', 'three']) await ann.actions.add(item);
+  await ann.node.leave();
+  await first.stop();
+  const folder = path.join(directory, roomIdOf('list'));
+  const file = path.join(folder, String(readdirSync(folder).find((name) => /journal$/.test(name))));
+  const damaged = readFileSync(file, 'utf8').replace('one', 'eno');
+  writeFileSync(file, damaged);
+  const second = await start();
+  const waiting = new AbortController();
+  const refused = second.visit('bob', { signal: waiting.signal }).catch(() => 'never shown');
+  await expect.poll(() => second.ask('errors'), SOON).toContain('storage-corrupt');
+  await (await second.visit('cat', { cluster: 'other' })).actions.add('fine', { final: true });
+  await sleep(500);
+  waiting.abort();
+  expect([await refused, readFileSync(file, 'utf8')]).toEqual(['never shown', damaged]);
+});

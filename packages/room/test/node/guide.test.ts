@@ -1,0 +1,99 @@
+// Runs the guide's servers with node, and its pages in this process.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, realpathSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { build } from 'esbuild';
+import { expect, type TestContext, test, vi } from 'vitest';
+import { createSecret } from '../../src/index.ts';
+import { CINEMA, open, snippet } from '../server/guide.ts';
+import { createFolder, SOON } from '../server/site.ts';
+import { FOR_NODE } from './process.ts';
+
+/** Bundles a server that prints its port first, and returns a function that starts it. */
+async function prepare(context: TestContext, code: string) {
+  const cwd = realpathSync(createFolder(context));
+  writeFileSync(path.join(cwd, 'cinema.js'), CINEMA);
+  const contents = code.replace("'./cinema.js'", JSON.stringify(path.join(cwd, 'cinema.js')));
+  const stdin = { contents, loader: 'ts', resolveDir: import.meta.dirname } as const;
+  await build({ ...FOR_NODE, stdin, outfile: path.join(cwd, 'server.mjs') });
+  return async () => {
+    const child = spawn(process.execPath, ['server.mjs'], { cwd });
+    const exited = once(child, 'exit');
+    const end = (signal: NodeJS.Signals) => child.kill(signal) && exited;
+    context.onTestFinished(async () => void (await end('SIGKILL')));
+    const errors: string[] = [];
+    createInterface(child.stderr).on('line', (line) => errors.push(line));
+    const [port] = await once(createInterface(child.stdout), 'line');
+    return { port: Number(port), cwd, errors, end };
+  };
+}
+
+test("D40: the guide's cinema needs no setup, and keeps a sold seat through a kill -9", async (context) => {
+  const server = snippet('// server.js').replace(
+    'await rooms.listen({ port: 8787 })',
+    'console.log((await rooms.listen()).port)',
+  );
+  const start = await prepare(context, server);
+  const [notify, secret] = [vi.fn(), createSecret()];
+  async function buy(port: number) {
+    const site = { port, origin: 'http://localhost:5173' };
+    const room = await open('secretFromUrl()', site, { notify, secretFromUrl: () => secret });
+    await room.buy('A1');
+    await room.node.leave();
+  }
+  const first = await start();
+  await buy(first.port);
+  const folder = path.join(first.cwd, 'rooms');
+  expect(first.errors).toEqual([expect.stringContaining(`${folder}. That folder must survive`)]);
+  await first.end('SIGKILL');
+  const second = await start();
+  await buy(second.port);
+  expect(notify.mock.calls).toEqual([['A1 is yours.'], ['Seat taken']]);
+  expect(await second.end('SIGTERM')).toEqual([0, null]);
+  expect(existsSync(path.join(folder, 'lock'))).toBe(false);
+});
+
+const APP = `
+  import { createServer } from 'node:http';
+  const serviceToken = 'secret';
+  const sales = {};
+  const denied = new Set();
+  const userOf = async (cookie) => cookie?.replace('user=', '');
+  const mayOpen = async (user, cluster) => user !== 'eve' && !denied.has(cluster);
+  const saveSales = async (cluster, count) => void (sales[cluster] = count);
+  const denyEveryone = async (cluster) => void denied.add(cluster);
+  const routes = {
+    '/sales': async () => sales,
+    '/reserve': () => reserve('cinema', 'B2'),
+    '/delete': () => deleteCinema('cinema').then(() => null),
+  };
+  const http = createServer(async ({ url }, response) => response.end(JSON.stringify(await routes[url]())));
+  const app = { listen: () => http.listen(0, '127.0.0.1', () => console.log(http.address().port)) };`;
+
+test("D31, D32: the guide's login, dashboard, backend and deletion work together", async (context) => {
+  const withoutOwnImports = (code: string) => code.replace(/^import .* from '\.\/.*$/gm, '');
+  const backend = snippet('serviceToken,').replace(
+    "'ws://127.0.0.1:3000/rooms'",
+    "'ws://127.0.0.1:' + http.address().port + '/rooms'",
+  );
+  const login = snippet('// app.ts').replace(
+    'authorize({ cluster, headers }) {',
+    "authorize({ cluster, headers, token }) { if (token === serviceToken) return { user: 'backend' };",
+  );
+  const others = withoutOwnImports(backend + snippet('deleteCinema'));
+  const { port } = await (await prepare(context, [APP, login, others].join('\n')))();
+  const origin = `http://127.0.0.1:${port}`;
+  const get = async (route: string) => (await fetch(origin + route)).json();
+  const visit = (user: string) =>
+    open('app.example/rooms', { port, origin, headers: { cookie: `user=${user}` } }, { user });
+
+  await expect(visit('eve')).rejects.toMatchObject({ code: 'access-denied' });
+  const ann = await visit('ann');
+  await ann.actions.buy('A1');
+  expect(await get('/reserve')).toEqual({ sold: { A1: 'ann', B2: 'backend' } });
+  await expect.poll(() => get('/sales'), SOON).toEqual({ cinema: 2 });
+  await get('/delete');
+  await expect(ann.actions.buy('C3')).rejects.toMatchObject({ code: 'removed' });
+});

@@ -1,0 +1,85 @@
+import { journalContract, storeContract } from '@doyen/core/testing';
+import pg from 'pg';
+import { afterAll, describe, expect, it } from 'vitest';
+import { startPostgres } from '../../../../test-support/brokers/postgres.mjs';
+import { PostgresStorage } from '../../src/node/postgres/storage.ts';
+import type { Claim } from '../../src/server/claim.ts';
+
+const postgres = await startPostgres();
+const pool = new pg.Pool({ connectionString: await postgres.createDatabase() });
+const errors: unknown[] = [];
+const instances = ['a', 'b', 'c', 'd'].map((id) => {
+  const self = { id, url: () => null, hasRooms: () => true, onError: errors.push.bind(errors) };
+  return new PostgresStorage(pool, self);
+});
+const [storage] = instances as [PostgresStorage];
+afterAll(async () => {
+  await Promise.all(instances.map((instance) => instance.close()));
+  await pool.end();
+  await postgres.close();
+});
+
+const claim = async (room: string = crypto.randomUUID()) =>
+  (await storage.claim(room, () => undefined)) as Claim;
+
+it('D42: of instances that start together on an empty database, one gets a room', async () => {
+  const claims = await Promise.all(instances.map((each) => each.claim('room', () => undefined)));
+  expect([claims.filter(Boolean).length, errors]).toEqual([1, []]);
+});
+
+journalContract({
+  suite: { describe, it },
+  async setup() {
+    const { store, erase } = await claim();
+    return { open: (key) => store.journal(key), erase };
+  },
+});
+
+storeContract({
+  suite: { describe, it },
+  async setup() {
+    const { store } = await claim();
+    return { open: () => store };
+  },
+});
+
+it('D41: no kind of write succeeds under a claim that has been replaced', async () => {
+  const old = await claim('replaced');
+  const journal = old.store.journal('key');
+  const record = Uint8Array.of(1);
+  await journal.append('kept');
+  await old.store.write('key', record, null);
+  const { store } = await claim('replaced');
+  for (const write of [
+    () => journal.append('late'),
+    () => journal.compact('late'),
+    () => journal.delete(),
+    () => old.store.write('key', Uint8Array.of(2), record),
+    () => old.store.write('other', record, null),
+    () => old.erase(),
+  ])
+    await expect(write()).rejects.toThrow('lost its claim');
+  await old.release();
+  expect(await store.journal('key').append('new')).toEqual(['kept', 'new']);
+  expect([await store.read('key'), await store.read('other')]).toEqual([record, null]);
+});
+
+it('D41: a journal does not continue after entries that the database has lost', async () => {
+  const { store } = await claim('failover');
+  const journal = store.journal('key');
+  for (const entry of ['a', 'b', 'c', 'd']) await journal.append(entry);
+  await pool.query("delete from doyen_entries where room = 'failover' and position = 4");
+  await expect(journal.append('e')).rejects.toMatchObject({ code: 'storage-failed' });
+  await pool.query("delete from doyen_entries where room = 'failover' and position = 2");
+  await expect(store.journal('key').read()).rejects.toMatchObject({ code: 'storage-corrupt' });
+});
+
+it("hides its tables from another role's grants", async () => {
+  await (await claim()).store.journal('key').append('secret');
+  const client = await pool.connect();
+  await client.query('create role anon; grant select on all tables in schema public to anon');
+  await client.query('set role anon');
+  for (const table of ['instances', 'claims', 'records', 'entries'])
+    expect((await client.query(`table doyen_${table}`)).rows).toEqual([]);
+  client.release(true);
+});
