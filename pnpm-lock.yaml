@@ -124,6 +124,9 @@ importers:
       '@nats-io/transport-node':
         specifier: 3.4.0
         version: 3.4.0
+      pg:
+        specifier: 8.23.1
+        version: 8.23.1
       redis:
         specifier: 5.12.1
         version: 5.12.1

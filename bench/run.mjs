@@ -16,6 +16,7 @@ const PARTS = [
   'connect',
   'crowd',
   'server',
+  'node-room',
   'presence',
   'networks',
   'tabs',

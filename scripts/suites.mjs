@@ -368,6 +368,7 @@ export const SUITES = [
       chromium,
       redis,
       nats,
+      postgres,
       ...(canCreateNamespaces ? [coturn, iproute2, nftables, python] : []),
     ],
     // It mixes simulations with deadlines, so it runs alone.

@@ -1,0 +1,159 @@
+// Rooms on Node, in a folder and in PostgreSQL, beside a Hocuspocus server that stores nothing. Each server is a
+// process of its own, and all clients share this one. bench/README.md describes each measurement.
+import { fork } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { startBalancer } from '../test-support/balancer.mjs';
+import { startPostgres } from '../test-support/brokers/postgres.mjs';
+import { visitDocument, visitRoom } from './node-room/clients.mjs';
+import { row, spread, table } from './statistics.mjs';
+import { until } from './until.mjs';
+
+const FULL = { samples: 3, actions: 200, busyMs: 2000, rooms: 100, restMs: 8000, idleMs: 4000 };
+const SMOKE = { samples: 1, actions: 2, busyMs: 100, rooms: 2, restMs: 0, idleMs: 100 };
+
+/** The latency, throughput, idle cost and pauses of `createRoomServer()`. */
+export async function run({ isSmoke }) {
+  const plan = isSmoke ? SMOKE : FULL;
+  const postgres = await startPostgres();
+  const DIRECTORY = mkdtempSync(path.join(os.tmpdir(), 'doyen-node-room-'));
+  try {
+    const DATABASE_URL = await postgres.createDatabase();
+    const idle = [`% of a core for ${plan.rooms} idle rooms of three`, 'kB per room'];
+    table(['', 'ms per action', 'actions a second in ten rooms', ...idle], []);
+    row(['a folder', ...(await measureCosts({ DIRECTORY }, visitRoom, plan))]);
+    row(['PostgreSQL', ...(await measureCosts({ DATABASE_URL }, visitRoom, plan))]);
+    row(['Hocuspocus', ...(await measureCosts({}, visitDocument, plan))]);
+    console.log();
+    table(['Two instances on PostgreSQL', 'longest pause, in s'], []);
+    for (const [name, fault] of Object.entries(FAULTS).slice(0, isSmoke ? 1 : undefined)) {
+      const pauses = [];
+      while (pauses.length < plan.samples)
+        pauses.push(await measurePause(fault, postgres, { DATABASE_URL }));
+      row([name, spread(pauses, 1)]);
+    }
+  } finally {
+    await postgres.close();
+    rmSync(DIRECTORY, { recursive: true, force: true });
+  }
+}
+
+async function startServer(env) {
+  const child = fork(new URL('node-room/server.mjs', import.meta.url), {
+    env,
+    execArgv: ['--expose-gc'],
+  });
+  const exited = once(child, 'exit');
+  const [port] = await once(child, 'message');
+  return {
+    port,
+    ask: async (type) => child.send(type) && (await once(child, 'message'))[0],
+    signal: (name) => child.kill(name),
+    end: (name = 'SIGKILL') => Promise.all([child.kill(name), exited]),
+  };
+}
+
+async function measureCosts(env, visit, plan) {
+  const server = await startServer(env);
+  const clients = [];
+  async function openRoom(size) {
+    const name = randomUUID();
+    const enter = (_, index) => visit(server.port, name, `user${index}`);
+    const members = await Promise.all(Array.from({ length: size }, enter));
+    clients.push(...members);
+    await members[0].act();
+    return members[0];
+  }
+  try {
+    const busy = [];
+    while (busy.length < 10) busy.push(await openRoom(3));
+    const rates = [];
+    while (rates.length < plan.samples) rates.push(await measureRate(busy, plan.busyMs));
+    const times = [];
+    while (times.length < plan.actions) {
+      const startedAt = performance.now();
+      await busy[0].act();
+      times.push(performance.now() - startedAt);
+    }
+    await Promise.all(clients.splice(0).map((client) => client.leave()));
+    await sleep(plan.restMs);
+    const before = await server.ask('memory');
+    for (let count = 0; count < plan.rooms; count += 1) await openRoom(3);
+    await sleep(plan.restMs);
+    const percents = [];
+    while (percents.length < plan.samples) {
+      const usedMs = await server.ask('cpu');
+      await sleep(plan.idleMs);
+      percents.push((100 * ((await server.ask('cpu')) - usedMs)) / plan.idleMs);
+    }
+    const kbPerRoom = ((await server.ask('memory')) - before) / plan.rooms / 1000;
+    return [spread(times, 1), spread(rates), spread(percents, 1), spread([kbPerRoom])];
+  } finally {
+    await Promise.all(clients.map((client) => client.leave()));
+    await server.end();
+  }
+}
+
+/** Each client makes one call at a time. */
+async function measureRate(clients, durationMs) {
+  const startedAt = performance.now();
+  let count = 0;
+  const keepActing = async ({ act }) => {
+    for (; performance.now() < startedAt + durationMs; count += 1) await act();
+  };
+  await Promise.all(clients.map(keepActing));
+  return (1000 * count) / (performance.now() - startedAt);
+}
+
+/** The balancer has no health checks, so it keeps sending sockets to an owner that has crashed or frozen. */
+const FAULTS = {
+  'the owner is replaced in a deploy': ({ owner, unlist }) => unlist() && owner.end('SIGTERM'),
+  'the owner is killed': ({ owner }) => owner.end(),
+  'the owner freezes': ({ owner }) => owner.signal('SIGSTOP'),
+  async 'the database is down for 2 s'({ postgres }) {
+    await postgres.crash();
+    await sleep(2000);
+    await postgres.start();
+  },
+};
+
+/** Returns the longest time in which one of three clients had no call confirmed. */
+async function measurePause(fault, postgres, env) {
+  const [owner, other, balancer] = await Promise.all([
+    startServer(env),
+    startServer(env),
+    startBalancer(),
+  ]);
+  const name = randomUUID();
+  balancer.backends.push(owner.port);
+  const clients = [await visitRoom(balancer.port, name, 'first')];
+  balancer.backends.push(other.port);
+  for (const user of ['second', 'third']) clients.push(await visitRoom(balancer.port, name, user));
+  const confirmedAt = clients.map(() => performance.now());
+  let longestMs = 0;
+  let isRunning = true;
+  const loops = clients.map(async ({ act }, index) => {
+    for (; isRunning; await sleep(20)) {
+      // A `final` call rejects once its device carries on alone.
+      if (!(await act().catch(() => false))) continue;
+      longestMs = Math.max(longestMs, performance.now() - confirmedAt[index]);
+      confirmedAt[index] = performance.now();
+    }
+  });
+  try {
+    await sleep(1000);
+    await fault({ owner, postgres, unlist: () => balancer.backends.shift() });
+    const endedAt = performance.now() + 500;
+    await until(() => confirmedAt.every((at) => at > endedAt), 'calls to be confirmed again');
+    return longestMs / 1000;
+  } finally {
+    isRunning = false;
+    await Promise.all([...clients.map((client) => client.leave()), ...loops]);
+    await Promise.all([owner.end(), other.end()]);
+    balancer.close();
+  }
+}

@@ -1,0 +1,1 @@
+export const COUNTER = { initial: { count: 0 }, actions: { add: (draft) => ++draft.count } };
