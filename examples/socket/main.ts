@@ -12,10 +12,10 @@ follow(user, topic, (messages) => {
     shown.add(seq);
     // The history can arrive after newer messages.
     let previous = list.lastElementChild as HTMLElement | null;
-    while (previous && Number(previous.dataset.seq) > seq)
+    while (previous && Number(previous.dataset['seq']) > seq)
       previous = previous.previousElementSibling as HTMLElement | null;
     const item = listItem(text);
-    item.dataset.seq = `${seq}`;
+    item.dataset['seq'] = `${seq}`;
     if (previous) previous.after(item);
     else list.prepend(item);
   }

@@ -28,8 +28,6 @@ export const FOR_NODE = {
   },
 } satisfies BuildOptions;
 
-export type Instance = Awaited<ReturnType<typeof startProgram>>;
-
 async function startProgram(file: string, port: number, vars: Record<string, string>) {
   const child = fork(file, { env: { ...vars, PORT: `${port}` }, execArgv: [] });
   const exited = once(child, 'exit');
