@@ -119,9 +119,10 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
     });
 
     it.each(['closes', 'navigates away'])(
-      'B2d: a tab that %s can still send from its own listeners, and then leaves',
+      'B2d, B2e: a tab that %s can still send from its own listeners, and then leaves',
       async (how) => {
-        await cluster.open('one');
+        const one = await cluster.open('one');
+        await one.evaluate(() => page.watchUnloading());
         const two = await browser.open(cluster.url('two'), { isVisible: true });
         const heard = () => cluster.log('one').map(({ event }) => event);
         await cluster.until(() => heard().includes('join two') && cluster.ids.length === 2);
@@ -130,11 +131,19 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
         cluster.lose('two');
         await (how === 'closes' ? two.close() : two.navigate(`${site.origin}/`));
         await cluster.until(() => heard().includes('leave two'));
-        expect(
+        const bytes = (prefix: string) =>
           heard()
-            .filter((event) => event.startsWith('two: '))
-            .sort(),
-        ).toEqual(['two: 1', 'two: 2']);
+            .flatMap((event) => (event.startsWith(prefix) ? [event.slice(prefix.length)] : []))
+            .sort();
+        if (name === 'Firefox' && how === 'closes') {
+          // Closing a process's last tab aborts whichever listener is running, with or without
+          // Doyen (`dom.abort_script_on_child_shutdown`). Only one that finished has surely sent (B2e).
+          expect(bytes('two: ')).toEqual(expect.arrayContaining(bytes('finished: ')));
+        } else {
+          expect(bytes('two: ')).toEqual(['1', '2']);
+          // A broken control would let the Firefox check pass no matter what was lost.
+          await cluster.until(() => bytes('finished: ').length === 2);
+        }
       },
     );
 

@@ -149,15 +149,30 @@ function wallMs(): number {
   return performance.timeOrigin + performance.now();
 }
 
-/** Sends a byte from each of the events that an unload fires. The listeners come after the node's. */
+/**
+ * Sends a byte from each of the events that an unload fires. The listeners come after the node's.
+ * Each then posts its byte on a plain channel, which proves that the browser let it finish sending.
+ */
 function sendWhileUnloading(): void {
-  addEventListener('pagehide', () => send(1));
-  document.addEventListener('visibilitychange', () => document.hidden && send(2));
+  const control = new BroadcastChannel(`control/${cluster}`);
+  const sendAndConfirm = (byte: number): void => {
+    send(byte);
+    control.postMessage(byte);
+  };
+  addEventListener('pagehide', () => sendAndConfirm(1));
+  document.addEventListener('visibilitychange', () => document.hidden && sendAndConfirm(2));
+}
+
+/** Reports each listener that finishes in another tab's `sendWhileUnloading()`. */
+function watchUnloading(): void {
+  const control = new BroadcastChannel(`control/${cluster}`);
+  control.onmessage = ({ data }) => tell(`finished: ${data}`);
 }
 
 const page = {
   enter,
   sendWhileUnloading,
+  watchUnloading,
   hang,
   hangInEachTerm,
   send,
