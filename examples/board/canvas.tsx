@@ -24,7 +24,14 @@ const SETTINGS = {
   fitViewOptions: { minZoom: 0.65, maxZoom: 1 },
 };
 
-export function Canvas({ board }: { board: Board }) {
+const READ_ONLY = {
+  nodesDraggable: false,
+  nodesConnectable: false,
+  elementsSelectable: false,
+  deleteKeyCode: null,
+};
+
+export function Canvas({ board, isReadOnly }: { board: Board; isReadOnly?: boolean }) {
   const flow = useFlow(board);
   const { screenToFlowPosition, fitView } = useReactFlow();
   const width = useViewportStore((state) => state.width);
@@ -47,11 +54,11 @@ export function Canvas({ board }: { board: Board }) {
   };
   return (
     <div className="canvas" ref={frame}>
-      <ActionsContext value={board.actions}>
-        <ReactFlow {...SETTINGS} {...flow}>
+      <ActionsContext value={isReadOnly ? null : board.actions}>
+        <ReactFlow {...SETTINGS} {...flow} {...(isReadOnly && READ_ONLY)}>
           <Background gap={22} size={1.5} />
           <Controls showInteractive={false} />
-          <Panel position="top-left">
+          <Panel position="top-left" hidden={isReadOnly}>
             <button type="button" className="button small primary" onClick={add}>
               Add a card
             </button>{' '}

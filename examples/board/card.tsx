@@ -3,12 +3,16 @@ import { createContext, use, useState } from 'react';
 import { colorOf } from './people.tsx';
 import type { Board } from './use-flow.ts';
 
-/** Only the actions, which do not change. With the whole board, every call would rerender every card. */
+/**
+ * Only the actions, which do not change. With the whole board, every call would rerender every card.
+ * A read-only board has none.
+ */
 export const ActionsContext = createContext<Board['actions'] | null>(null);
 
 export function Card({
   id,
   selected,
+  isConnectable,
   data: { title, holder },
 }: NodeProps<Node<{ title: string; holder?: string }>>) {
   const actions = use(ActionsContext);
@@ -23,11 +27,11 @@ export function Card({
       className="note"
       data-holder={holder}
       style={colorOf(holder ?? '')}
-      onDoubleClick={() => setEditing(true)}
+      onDoubleClick={() => setEditing(actions !== null)}
     >
-      <Handle type="target" position={Position.Top} />
+      <Handle type="target" position={Position.Top} isConnectable={isConnectable} />
       {isEditing ? <TitleInput title={title} onFinish={finish} /> : title}
-      <Handle type="source" position={Position.Bottom} />
+      <Handle type="source" position={Position.Bottom} isConnectable={isConnectable} />
       {/* Even a hidden toolbar does work in every frame of a drag. */}
       {selected && (
         <NodeToolbar>
