@@ -20,27 +20,10 @@ const root = path.dirname(fileURLToPath(import.meta.url));
  */
 export async function serve(name, { port = 5180, handle, attach } = {}) {
   const { createServer } = await importVite();
-  const core = coreSources();
   const server = await createServer({
+    ...viteConfig(name, `${name}/*.html`),
     root,
-    configFile: false,
-    logLevel: 'warn',
     server: { host: true, port, hmr: false },
-    // Use the packages' sources.
-    resolve: {
-      conditions: ['doyen-source', 'module', 'browser', 'development|production'],
-      alias: core.map(({ id, file }) => ({ find: new RegExp(`^${id}$`), replacement: file })),
-    },
-    cacheDir: path.join(root, name, 'node_modules/.vite'),
-    optimizeDeps: {
-      entries: `${name}/*.html`,
-      // Prebundle the core like an installed package, or each tab would load hundreds of modules.
-      include: core.map(({ id }) => id),
-      // The cache would not notice a change to its sources.
-      force: true,
-      // The databases find their .wasm files relative to their own URLs, so they must not be prebundled.
-      exclude: ['@sqlite.org/sqlite-wasm', '@electric-sql/pglite'],
-    },
     plugins: [
       { name: 'example', configureServer: ({ middlewares }) => answer(middlewares, handle) },
     ],
@@ -64,6 +47,29 @@ export async function serveForever(name, backend) {
 }
 
 /**
+ * Returns a middleware that serves the pages of an example with an HTTP server of its own.
+ *
+ * @param {string} name
+ * @param {import('node:http').Server} server Gets Vite's WebSocket, for hot reloading.
+ * @param {string} privateFolder Is never served. Vite otherwise serves any file in the repository.
+ */
+export async function servePages(name, server, privateFolder) {
+  const { createServer, normalizePath } = await importVite();
+  const hidden = `${normalizePath(privateFolder)}/**`;
+  const vite = await createServer({
+    ...viteConfig(name, '*.html'),
+    root: path.join(root, name),
+    server: {
+      middlewareMode: true,
+      hmr: { server },
+      fs: { deny: ['.env', '.env.*', '*.{crt,pem}', '**/.git/**', hidden] },
+      watch: { ignored: [hidden] },
+    },
+  });
+  return vite.middlewares;
+}
+
+/**
  * Imports an example's `server.ts`, which Node 20 cannot load by itself.
  *
  * @param {string} name
@@ -71,9 +77,37 @@ export async function serveForever(name, backend) {
 export async function importServer(name) {
   const { runnerImport } = await importVite();
   // Use the packages' sources, because a fresh clone has no build.
-  const resolve = { conditions: ['doyen-source'], noExternal: ['@doyen/core', '@doyen/signaling'] };
+  const resolve = { conditions: ['doyen-source'], noExternal: [/^@doyen\//] };
   const file = path.join(root, name, 'server.ts');
   return (await runnerImport(file, { environments: { inline: { resolve } } })).module;
+}
+
+/**
+ * @param {string} name
+ * @param {string} entries The example's pages.
+ * @returns {import('vite').InlineConfig}
+ */
+function viteConfig(name, entries) {
+  const core = coreSources();
+  return {
+    configFile: false,
+    logLevel: 'warn',
+    // Use the packages' sources.
+    resolve: {
+      conditions: ['doyen-source', 'module', 'browser', 'development|production'],
+      alias: core.map(({ id, file }) => ({ find: new RegExp(`^${id}$`), replacement: file })),
+    },
+    cacheDir: path.join(root, name, 'node_modules/.vite'),
+    optimizeDeps: {
+      entries,
+      // Prebundle the core like an installed package, or each tab would load hundreds of modules.
+      include: core.map(({ id }) => id),
+      // The cache would not notice a change to its sources.
+      force: true,
+      // The databases find their .wasm files relative to their own URLs, so they must not be prebundled.
+      exclude: ['@sqlite.org/sqlite-wasm', '@electric-sql/pglite'],
+    },
+  };
 }
 
 /** The entry points of `@doyen/core`, which Vite cannot resolve from this folder. */
