@@ -266,9 +266,9 @@ export const PROJECTS = [
   {
     name: 'examples',
     description: 'the examples, end to end',
-    seconds: 920,
+    seconds: 960,
     isRealTime: true,
-    programs: [chromium, redis],
+    programs: [chromium, redis, postgres],
     include: ['examples/**/*.test.ts'],
   },
   {

@@ -1,0 +1,94 @@
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import path from 'node:path';
+import { createRoomServer, roomIdOf } from '@doyen/room/node';
+import express, { type RequestHandler } from 'express';
+import pg from 'pg';
+import { BACKEND, definition, isTitle, USERS } from './definition.ts';
+import { addCard, createBoard, isServiceToken } from './server/backend.ts';
+import { DATA_DIR, DATABASE_URL, HOST, PORT } from './server/config.ts';
+import { listInFile, listInPostgres } from './server/list.ts';
+import { login, loginFromCookie } from './server/login.ts';
+
+const database = DATABASE_URL ? new pg.Pool({ connectionString: DATABASE_URL }) : undefined;
+database?.on('error', console.error); // or a lost connection would end the process
+const list = await (database
+  ? listInPostgres(database)
+  : listInFile(path.join(DATA_DIR, 'boards.json')));
+
+const rooms = createRoomServer({
+  ...definition,
+  ...(database ? { database } : { directory: path.join(DATA_DIR, 'rooms') }),
+  async authorize({ cluster, headers, token }) {
+    const board = cluster && (await list.find(cluster));
+    if (!board) return false;
+    if (token) return isServiceToken(token) && { user: BACKEND };
+    const visitor = loginFromCookie(headers.get('cookie'));
+    return visitor && board.members.includes(visitor.user) ? visitor : false;
+  },
+  onChange: ({ cluster, value }) => cluster && list.setTitle(cluster, value.title),
+});
+
+export const app = express();
+app.use('/api', express.json(), login);
+
+const ownerOnly: RequestHandler<{ id: string }> = async (request, response, next) => {
+  const board = await list.find(request.params.id);
+  if (board?.owner === response.locals['user']) next();
+  else response.sendStatus(403);
+};
+
+app.get('/api/boards', async (_, response) => {
+  const { user } = response.locals;
+  response.json({ user, boards: await list.visibleTo(user) });
+});
+
+app.post('/api/boards', async (request, response) => {
+  const title = request.body?.title;
+  if (!isTitle(title)) return void response.sendStatus(400);
+  // An unused room adopts any visitor's copy, roles included. So it has no members until its first call.
+  const board = { id: randomUUID(), title, owner: response.locals['user'], members: [] };
+  await list.insert(board);
+  await createBoard(roomsUrl(), board);
+  await list.addMember(board.id, board.owner);
+  response.status(201).json({ id: board.id });
+});
+
+app.post('/api/boards/:id/viewers', ownerOnly, async (request, response) => {
+  const user = request.body?.user;
+  if (!USERS.includes(user)) return void response.sendStatus(400);
+  await list.addMember(request.params.id, user);
+  response.sendStatus(204);
+});
+
+app.post('/api/boards/:id/cards', ownerOnly, async (request, response) => {
+  const title = request.body?.title;
+  if (!isTitle(title)) return void response.sendStatus(400);
+  await addCard(roomsUrl(), request.params.id, title);
+  response.sendStatus(204);
+});
+
+app.delete('/api/boards/:id', ownerOnly, async (request, response) => {
+  // Deny everyone first, or the next device to connect would bring its copy back.
+  await list.remove(request.params.id);
+  // This rejects after about 10 s of an outage. If you have a job queue, retry it there.
+  await rooms.deleteRoom(roomIdOf(request.params.id));
+  response.sendStatus(204);
+});
+
+export const server = createServer(app);
+const host = () => `${HOST}:${(server.address() as AddressInfo).port}`;
+const roomsUrl = () => `ws://${host()}/rooms`;
+
+/** Returns the app's URL. */
+export async function listen(): Promise<string> {
+  await once(server.listen(PORT, HOST), 'listening');
+  rooms.attach(server);
+  for (const signal of ['SIGINT', 'SIGTERM'])
+    process.once(signal, () => rooms.close().then(() => process.exit()));
+  return `http://${host()}/`;
+}
+
+export { DATA_DIR };

@@ -1,0 +1,216 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { type Browser, chromium, type Page } from 'playwright-core';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { headlessOptions } from '../../../scripts/chromium-options.mjs';
+import { root } from '../../../scripts/workspace.mjs';
+import { startPostgres } from '../../../test-support/brokers/postgres.mjs';
+import { PATIENTLY } from '../../tabs.ts';
+
+const GONE = 'This board has been deleted, or is not shared with you';
+/** Each test starts the example twice. */
+const SLOW = { timeout: 300_000 };
+
+let browser: Browser;
+beforeAll(async () => {
+  browser = await chromium.launch(headlessOptions());
+});
+afterAll(() => browser?.close());
+
+/** Inside the repository like the default folder, where Vite would serve it unless it is denied. */
+function createDataFolder(): string {
+  mkdirSync(path.join(root, '.temp'), { recursive: true });
+  const folder = mkdtempSync(path.join(root, '.temp/boards-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+async function start(variables: Record<string, string>) {
+  const child = spawn(process.execPath, ['examples/boards/start.mjs'], {
+    cwd: root,
+    env: { ...process.env, NODE_ENV: 'development', DATABASE_URL: '', PORT: '0', ...variables },
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  const exited = once(child, 'exit');
+  const stop = (signal: NodeJS.Signals) => {
+    child.kill(signal);
+    return exited;
+  };
+  onTestFinished(async () => void (await stop('SIGKILL')));
+  for await (const line of createInterface(child.stdout))
+    if (line.trim().startsWith('http://')) return { origin: new URL(line).origin, stop };
+  throw new Error('The example exited before it printed its address.');
+}
+
+/** Opens a blank page on a new device. */
+async function openDevice(baseURL: string): Promise<Page> {
+  const context = await browser.newContext({ baseURL });
+  onTestFinished(() => context.close());
+  return context.newPage();
+}
+
+async function logIn(origin: string, user: string): Promise<Page> {
+  const page = await openDevice(origin);
+  await page.request.post('/api/session', { data: { user } });
+  return page;
+}
+
+const shows = (page: Page, text: string) =>
+  expect.poll(() => page.textContent('body'), PATIENTLY).toContain(text);
+const click = (page: Page, name: string) => page.getByRole('button', { name }).click();
+
+function changeTitle(page: Page, title: string) {
+  page.once('dialog', (dialog) => dialog.accept(title));
+  return click(page, 'Edit title');
+}
+
+/** Polls the number of rooms that the device has saved in IndexedDB. */
+function copiesOn(page: Page) {
+  const count = async () => {
+    const databases = await page.evaluate(() => indexedDB.databases());
+    return databases.filter(({ name = '' }) => /\/copies\/\d+\./.test(name)).length;
+  };
+  return expect.poll(count, PATIENTLY);
+}
+
+/** Adds a card as a modified page would, whose actions check no role. Returns the error. */
+function forgeCall(page: Page, cluster: string, user: string, token?: string) {
+  // A string, because Vitest rewrites import().
+  return page.evaluate(`(async () => {
+    const { joinRoom } = await import('/@fs${root}/packages/room/src/index.ts');
+    const { definition } = await import('/@fs${root}/examples/board/definition.ts');
+    const { token, ...options } = ${JSON.stringify({ cluster, user, token, persist: false })};
+    const server = 'ws://' + location.host + '/rooms';
+    const room = await joinRoom({ ...definition, ...options, server, ...(token && { token: () => token }) });
+    const card = { title: 'Forged', position: { x: 0, y: 0 } };
+    await room.actions.add(card, { final: true }).finally(() => room.node.leave());
+  })().catch((error) => error.code ?? error.message)`);
+}
+
+it('shares, keeps and deletes a board without a database', SLOW, async () => {
+  const DATA_DIR = createDataFolder();
+  const { origin, stop } = await start({ DATA_DIR });
+
+  // Ada logs in, creates a board and shares it. Vite's socket works beside the rooms.
+  const ada = await openDevice(origin);
+  const logs: string[] = [];
+  ada.on('console', (message) => logs.push(message.text()));
+  await ada.goto('/');
+  await expect.poll(() => logs, PATIENTLY).toContain('[vite] connected.');
+  await click(ada, 'Ada');
+  await ada.getByLabel('Title').fill('Plan');
+  await click(ada, 'Create a board');
+  await click(ada, 'Share with Bob');
+  await shows(ada, 'Bob can view');
+  const cookies = await ada.context().cookies();
+  expect(cookies[0]).toMatchObject({ httpOnly: true, sameSite: 'Lax' });
+  const link = String(await ada.getByRole('link', { name: 'Plan' }).getAttribute('href'));
+  const id = path.basename(link);
+  await ada.goto(link);
+
+  // Bob's list follows the title.
+  const bob = await logIn(origin, 'Bob');
+  await bob.goto('/');
+  await shows(bob, 'Plan');
+  await changeTitle(ada, 'Roadmap');
+  await shows(bob, 'Roadmap');
+
+  // A viewer cannot edit, even with a modified page.
+  expect(await forgeCall(bob, id, 'Bob')).toBe('You can only view this board');
+  expect(await forgeCall(bob, id, 'Ada')).toBe('access-denied');
+  expect(await forgeCall(bob, id, 'backend', 'a guess')).toBe('access-denied');
+  const data = { user: 'Eve', title: 'Forged' };
+  expect((await bob.request.post(`/api${link}/viewers`, { data })).status()).toBe(403);
+  expect((await bob.request.post(`/api${link}/cards`, { data })).status()).toBe(403);
+  expect((await bob.request.delete(`/api${link}`)).status()).toBe(403);
+
+  // He sees what the owner and the backend add.
+  await bob.goto(link);
+  await shows(bob, 'Pitch the idea');
+  expect(await bob.getByRole('button', { name: /Add|Edit/ }).count()).toBe(0);
+  expect(await bob.locator('.react-flow__node.draggable').count()).toBe(0);
+  await click(ada, 'Add a card');
+  await shows(bob, 'New card');
+  await click(ada, 'Add from the backend');
+  await shows(bob, 'From the backend');
+  await copiesOn(bob).toBe(1);
+  await bob.goto('about:blank');
+
+  // A stranger gets nothing, whether logged in or with a forged cookie.
+  const eve = await logIn(origin, 'Eve');
+  await eve.goto(link);
+  await shows(eve, GONE);
+  expect(await forgeCall(eve, id, 'Eve')).toBe('access-denied');
+  const value = btoa(JSON.stringify({ user: 'Ada', expiresAt: Date.now() + 3_600_000 }));
+  await eve.context().addCookies([{ name: 'boards', value, url: origin }]);
+  expect(await forgeCall(eve, id, 'Ada')).toBe('access-denied');
+  expect((await eve.request.get('/api/boards')).status()).toBe(401);
+  expect((await eve.request.get(`/@fs${DATA_DIR}/secret`)).status()).toBe(403);
+  await eve.close();
+
+  // The board and the login survive a restart. No device with a copy is there to restore it.
+  await ada.goto('about:blank');
+  expect(await stop('SIGTERM')).toEqual([0, null]);
+  await start({ DATA_DIR, PORT: new URL(origin).port });
+  const laptop = await openDevice(origin);
+  await laptop.context().addCookies(cookies);
+  await laptop.goto(link);
+  await shows(laptop, 'From the backend');
+  await copiesOn(laptop).toBe(1);
+
+  const storedRooms = () =>
+    readdirSync(path.join(DATA_DIR, 'rooms')).filter((name) => /^[\w-]{16,}$/.test(name));
+  expect(storedRooms()).toHaveLength(1);
+
+  // A list that fails to load deletes nothing. It stays broken, so only `removed` can tell this page.
+  await laptop.route('**/api/boards', (route) => route.fulfill({ status: 500 }));
+  await shows(laptop, 'Could not load your boards');
+  await copiesOn(laptop).toBe(1);
+  await ada.goto('/');
+  ada.once('dialog', (dialog) => dialog.accept());
+  await click(ada, 'Delete');
+  await shows(laptop, GONE);
+  await copiesOn(laptop).toBe(0);
+
+  // Bob's device was closed at the time. It has the board until it has loaded the list.
+  await bob.goto('/api/boards');
+  await copiesOn(bob).toBe(1);
+  await bob.goto('/');
+  await shows(bob, 'You have no boards yet');
+  await copiesOn(bob).toBe(0);
+  await expect.poll(storedRooms, PATIENTLY).toEqual([]);
+});
+
+it('runs two instances on PostgreSQL, and forgets copies at logout', SLOW, async () => {
+  const postgres = await startPostgres();
+  onTestFinished(() => postgres.close());
+  const DATA_DIR = createDataFolder();
+  const variables = { DATA_DIR, DATABASE_URL: await postgres.createDatabase(), SECRET: 'shared' };
+  const first = await start(variables);
+  const second = await start(variables);
+
+  // Cookies are not specific to a port, so both instances get this one.
+  const ada = await logIn(second.origin, 'Ada');
+  const api = `${first.origin}/api/boards`;
+  const { id } = await (await ada.request.post(api, { data: { title: 'Plan' } })).json();
+  await ada.goto(`/boards/${id}`);
+  await changeTitle(ada, 'Roadmap');
+  await ada.request.post(`${api}/${id}/cards`, { data: { title: 'From the other instance' } });
+  await shows(ada, 'From the other instance');
+  const listed = async () => (await (await ada.request.get(api)).json()).boards;
+  await expect.poll(listed, PATIENTLY).toMatchObject([{ title: 'Roadmap', members: ['Ada'] }]);
+  expect(readdirSync(DATA_DIR)).toEqual([]);
+
+  await copiesOn(ada).toBe(1);
+  await click(ada, 'Log out');
+  await ada.waitForURL('/');
+  await shows(ada, 'Who are you?');
+  await copiesOn(ada).toBe(0);
+
+  await ada.request.post('/api/session', { data: { user: 'Ada' } });
+  expect((await ada.request.delete(`${api}/${id}`)).status()).toBe(204);
+  expect(await listed()).toEqual([]);
+});
