@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { createRoomServer, roomIdOf } from '@doyen/room/node';
-import express, { type RequestHandler } from 'express';
+import express, { type Express, type RequestHandler } from 'express';
 import pg from 'pg';
 import { BACKEND, definition, isTitle, USERS } from './definition.ts';
 import { addCard, createBoard, isServiceToken } from './server/backend.ts';
@@ -12,15 +12,16 @@ import { DATA_DIR, DATABASE_URL, HOST, PORT } from './server/config.ts';
 import { listInFile, listInPostgres } from './server/list.ts';
 import { login, loginFromCookie } from './server/login.ts';
 
-const database = DATABASE_URL ? new pg.Pool({ connectionString: DATABASE_URL }) : undefined;
-database?.on('error', console.error); // or a lost connection would end the process
-const list = await (database
-  ? listInPostgres(database)
+// The rooms get a pool of their own, so that a slow query on the list cannot hold them up.
+const createPool = () =>
+  new pg.Pool({ connectionString: DATABASE_URL, connectionTimeoutMillis: 5000 });
+const list = await (DATABASE_URL
+  ? listInPostgres(createPool().on('error', console.error)) // or a lost connection would end the process
   : listInFile(path.join(DATA_DIR, 'boards.json')));
 
 const rooms = createRoomServer({
   ...definition,
-  ...(database ? { database } : { directory: path.join(DATA_DIR, 'rooms') }),
+  ...(DATABASE_URL ? { database: createPool() } : { directory: path.join(DATA_DIR, 'rooms') }),
   async authorize({ cluster, headers, token }) {
     const board = cluster && (await list.find(cluster));
     if (!board) return false;
@@ -31,7 +32,7 @@ const rooms = createRoomServer({
   onChange: ({ cluster, value }) => cluster && list.setTitle(cluster, value.title),
 });
 
-export const app = express();
+export const app: Express = express();
 app.use('/api', express.json(), login);
 
 const ownerOnly: RequestHandler<{ id: string }> = async (request, response, next) => {

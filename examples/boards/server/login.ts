@@ -17,7 +17,7 @@ const session = cookieSession({
   maxAge: LOGIN_MS,
 });
 
-export const login = Router()
+export const login: Router = Router()
   .use(session)
   // A STAND-IN: anyone can log in as anyone. Check a password or ask your identity provider here.
   .post('/session', (request, response) => {

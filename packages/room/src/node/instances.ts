@@ -22,11 +22,12 @@ export type Command =
 
 /** Passes a visitor's bytes to and from the room's owner, which authorizes the visitor like any other. */
 export async function forward(
-  { url = '', headers: { host, ...headers } }: IncomingMessage,
+  { url = '', headers: given }: IncomingMessage,
   socket: Duplex,
   owner: Instance,
   purpose: Purpose,
 ): Promise<void> {
+  const { host, trailer, [PURPOSE_HEADER]: forged, ...headers } = given;
   const { response, upgraded } = await send(owner, url, headers, purpose, FORWARD_MS);
   if (!upgraded) return respond(socket, response.statusCode ?? 503);
   const lines = Object.entries(response.headers).map(([name, value]) => `${name}: ${value}\r\n`);
@@ -36,7 +37,9 @@ export async function forward(
 }
 
 /** Resolves once an instance has executed a command. */
-export async function command(instance: Instance, path: string, purpose: Command): Promise<void> {
+export async function command(instance: Instance, room: string, purpose: Command): Promise<void> {
+  // This form of a path can name any room by its id. The instance may serve another `path` than this one.
+  const path = `${instance.url.replace(ORIGIN, '')}/private:${room}`;
   const headers = { connection: 'upgrade', upgrade: 'websocket' };
   const { response, upgraded } = await send(instance, path, headers, purpose, COMMAND_MS);
   upgraded?.destroy();
@@ -52,7 +55,8 @@ export function respond(socket: Duplex, status: number): void {
 /** Guesses where other instances can reach a server. */
 export function guessUrl(server: Server): string | null {
   const bound = server.address();
-  if (bound === null || typeof bound === 'string') return null;
+  if (bound === null || typeof bound === 'string')
+    return bound && `unix://${encodeURIComponent(bound)}`;
   const host = ['::', '0.0.0.0'].includes(bound.address) ? ownAddress() : bound.address;
   const scheme = server instanceof https.Server ? 'https' : 'http';
   return `${scheme}://${isIPv6(host) ? `[${host}]` : host}:${bound.port}`;
@@ -72,7 +76,7 @@ interface Answer {
   readonly upgraded?: Duplex;
 }
 
-/** Rejects unless the instance upgrades, has executed the command, or is too busy or closing. */
+/** Rejects unless the instance upgrades, has executed the command, refuses the handshake, or is busy or closing. */
 function send(
   { id, url }: Instance,
   path: string,
@@ -81,9 +85,9 @@ function send(
   timeoutMs: number,
 ): Promise<Answer> {
   const encoded = encodeURIComponent(JSON.stringify(purpose));
-  const headers = { ...given, [INSTANCE_HEADER]: id, [PURPOSE_HEADER]: encoded };
+  // These come first, because Node ignores the headers beyond its limit.
+  const headers = { [INSTANCE_HEADER]: id, [PURPOSE_HEADER]: encoded, ...given };
   return new Promise<Answer>((resolve, reject) => {
-    if (url === null) throw new Error('it has no TCP port');
     const request = (url.startsWith('https:') ? https : http).request(url, {
       path,
       headers,
@@ -97,7 +101,7 @@ function send(
       resolve({ response, upgraded });
     });
     request.on('response', (response) => {
-      if ([204, 503].includes(response.resume().statusCode ?? 0)) resolve({ response });
+      if ([204, 400, 503].includes(response.resume().statusCode ?? 0)) resolve({ response });
       else reject(new Error(`another server has answered with ${response.statusCode}`));
     });
     request.end();
@@ -107,6 +111,8 @@ function send(
   });
 }
 
+/** The start of a URL, up to its path. */
+export const ORIGIN = /^\w+:\/\/[^/\s]+/;
 const FORWARD_MS = 2000;
 /** Vacating a room waits for the database. */
 const COMMAND_MS = 4000;

@@ -10,6 +10,9 @@ export interface RoomServerOptions<State, A extends Actions<State>> extends Host
   /**
    * A `Pool` from `pg`, in which any number of instances share the rooms. Four tables whose names start with
    * `doyen_` are created when they are missing. `close()` leaves the pool open.
+   *
+   * Do not share it with queries that can fill it, such as those of `onChange`, because rooms close when they cannot
+   * reach the database. Set its `connectionTimeoutMillis`, or a server that never answers keeps its connections.
    * @defaultValue none, so rooms are kept in `directory`
    */
   readonly database?: Pool | undefined;
@@ -53,7 +56,7 @@ const RULES: Rules<Omit<AnyServerOptions, keyof HostOptions<object, Actions<obje
   instanceUrl: {
     type: 'string',
     expected: "an address such as 'http://10.0.0.5:3000'",
-    isMet: (url) => isText(url) && /^(http|ws)s?:\/\//.test(url) && URL.canParse(url),
+    isMet: (url) => isText(url) && /^(http|ws)s?:\/\/[^/\s]/.test(url),
   },
   path: BASE_PATH,
   address: FUNCTION,

@@ -26,6 +26,7 @@ import {
   forward,
   guessUrl,
   INSTANCE_HEADER,
+  ORIGIN,
   PURPOSE_HEADER,
   type Purpose,
   respond,
@@ -50,13 +51,13 @@ export class NodeRoomServer {
   /** The messages of the errors since the last sweep. In an outage, every page's every attempt has the same. */
   readonly #reported = new Set<string>();
   readonly #sweeper = setInterval(() => this.#sweep(), SWEEP_MS).unref();
-  /** The servers that this has started itself. */
+  /** The servers that this has started itself, latest first. */
   readonly #own: Server[] = [];
   #isListening = false;
   #closing: Promise<void> | undefined;
 
   constructor(options: AnyServerOptions) {
-    const { database, directory, instanceUrl } = options;
+    const { database, directory } = options;
     const report = reporterOf(options);
     const onError = (error: unknown): void => {
       const message = error instanceof Error ? `${error.message} ${Object(error).code}` : '';
@@ -66,7 +67,7 @@ export class NodeRoomServer {
     this.#options = { ...options, onError };
     this.#path = options.path ?? '/rooms';
     const folder = path.resolve(directory ?? 'rooms');
-    const url = () => instanceUrl?.replace(/^ws/, 'http') ?? this.#guessUrl();
+    const url = () => this.#url;
     const self = { id: this.#id, url, hasRooms: () => this.#hosts.size > 0, onError };
     this.#storage = database
       ? new PostgresStorage(database, self)
@@ -82,9 +83,7 @@ export class NodeRoomServer {
     if (this.#attached.has(server) || this.#closing) return;
     this.#serve(server);
     this.#storage.open().catch(this.#report);
-    // The workers of Node's cluster module, as under PM2, share their port. Forwarding needs one for each.
-    const { database, instanceUrl } = this.#options;
-    if (cluster.isWorker && database && !instanceUrl) this.#start({}).catch(this.#report);
+    this.#addWorkerPort(server).catch(this.#report);
   }
 
   async listen(options: ListenOptions = {}): Promise<{ port: number; url: string }> {
@@ -92,8 +91,11 @@ export class NodeRoomServer {
     if (this.#isListening)
       throw new Error('rooms.listen() was already called. Use attach() to serve another port.');
     this.#isListening = true;
+    this.#checkOpen('listen()');
     await this.#storage.open();
-    const { address, port } = await this.#start(options);
+    const server = await this.#start(options);
+    await this.#addWorkerPort(server);
+    const { address, port } = server.address() as AddressInfo;
     const host = options.host ?? address;
     return { port, url: `ws://${isIPv6(host) ? `[${host}]` : host}:${port}${this.#path}` };
   }
@@ -124,24 +126,34 @@ export class NodeRoomServer {
   async #shutDown(): Promise<void> {
     clearInterval(this.#sweeper);
     const hostedClosed = new Promise((resolve) => this.#webSockets.close(resolve));
-    await Promise.all([...this.#hosts.values()].map((host) => host.close()));
-    await this.#storage.close().catch(this.#report);
+    const released = Promise.all([...this.#hosts.values()].map((host) => host.close()))
+      .then(() => this.#storage.close())
+      .catch(this.#report);
+    // Without a database, each step would wait for its own deadline. The lease expires by itself.
+    await within(RELEASE_MS, released);
     await within(CLOSE_TIMEOUT_MS, hostedClosed);
     for (const [server, listener] of this.#attached) server.off('upgrade', listener);
     for (const socket of this.#sockets) socket.destroy();
     for (const server of this.#own) server.close().closeAllConnections();
   }
 
-  async #start({ port = 0, host = '127.0.0.1' }: ListenOptions): Promise<AddressInfo> {
+  async #start({ port = 0, host = '127.0.0.1' }: ListenOptions): Promise<Server> {
     this.#checkOpen('listen()');
     const server = createServer(SERVER_OPTIONS, (request, response) =>
       response.writeHead(this.#roomOf(request) ? 426 : 404).end(),
     );
     this.#serve(server);
-    this.#own.push(server);
-    await once(server.listen({ port, host, exclusive: true }), 'listening');
+    this.#own.unshift(server);
+    await once(server.listen({ port, host, exclusive: port === 0 }), 'listening');
     // Running out of file descriptors must not crash the process.
-    return server.on('error', this.#report).address() as AddressInfo;
+    return server.on('error', this.#report);
+  }
+
+  /** The workers of Node's cluster module, as under PM2, share their port. Forwarding needs one for each. */
+  async #addWorkerPort(shared: Server): Promise<void> {
+    if (!cluster.isWorker || !this.#options.database || this.#options.instanceUrl) return;
+    if (!shared.listening) await once(shared, 'listening');
+    await this.#start({ host: Object(shared.address()).address });
   }
 
   #serve(server: Server): void {
@@ -150,7 +162,7 @@ export class NodeRoomServer {
       socket.on('error', () => socket.destroy());
       const room = this.#roomOf(request);
       // Another listener may know what to do with a path that is not ours.
-      if (room === undefined && server.listenerCount('upgrade') > 1) return;
+      if (room === undefined && server.listenerCount('upgrade') > 1) return closeIfIgnored(socket);
       if (!room) return respond(socket, 404);
       if (this.#closing || this.#sockets.size >= MAX_SOCKETS) return respond(socket, 503);
       this.#sockets.add(socket.on('close', () => this.#sockets.delete(socket)));
@@ -227,9 +239,7 @@ export class NodeRoomServer {
   /** Asks all of them, because any one may be authorizing a visitor of a room that has no owner yet. */
   async #commandOthers(room: string, given: Command): Promise<void> {
     const others = await this.#storage.othersWith(room);
-    // This form of a path can name any room by its id.
-    const url = `${this.#path}/private:${room}`;
-    await Promise.all(others.map((instance) => command(instance, url, given)));
+    await Promise.all(others.map((instance) => command(instance, room, given)));
   }
 
   /** Outlasts the lease of an instance that has crashed, and a deploy. */
@@ -251,8 +261,10 @@ export class NodeRoomServer {
     if (this.#closing) throw new Error(`rooms.${operation}: the server has been closed.`);
   }
 
-  #guessUrl(): string | null {
-    return [...this.#own, ...this.#attached.keys()].map(guessUrl).find(Boolean) ?? null;
+  get #url(): string | null {
+    const guess = [...this.#own, ...this.#attached.keys()].map(guessUrl).find(Boolean);
+    const given = ORIGIN.exec(this.#options.instanceUrl ?? '')?.[0].replace(/^ws/, 'http');
+    return guess ? (given ?? guess) + this.#path : null;
   }
 
   #sweep(): void {
@@ -267,6 +279,14 @@ export class NodeRoomServer {
 function headersOf(request: IncomingMessage): Headers {
   const { [INSTANCE_HEADER]: id, [PURPOSE_HEADER]: purpose, ...headers } = request.headers;
   return new Headers(Object.entries(headers).map(([name, value]) => [name, String(value)]));
+}
+
+/** If every listener leaves a socket to the others, nothing would ever close it. */
+function closeIfIgnored(socket: Duplex): void {
+  const { bytesWritten } = socket as Socket;
+  const isIgnored = () =>
+    (socket as Socket).bytesWritten === bytesWritten && !socket.readableFlowing;
+  setTimeout(() => isIgnored() && socket.destroy(), IGNORED_MS).unref();
 }
 
 const ANSWERED =
@@ -284,6 +304,9 @@ const SERVER_OPTIONS = {
   requestTimeout: 5000,
   connectionsCheckingInterval: 1000,
 };
+/** With the closing handshakes, this stays within the 10 s that Docker allows. */
+const RELEASE_MS = 6000;
+const IGNORED_MS = 30_000;
 const SWEEP_MS = 5000;
 const RETRYING_MS = 10_000;
 const RETRY_MS = 250;

@@ -4,8 +4,8 @@ import type { Claim } from '../server/claim.ts';
 export interface Instance {
   /** Only those who can read the database know it, so it also authenticates requests to that instance. */
   readonly id: string;
-  /** `null` if it has no TCP port. */
-  readonly url: string | null;
+  /** Its address and `path`. */
+  readonly url: string;
 }
 
 /** Where a process keeps its rooms. */

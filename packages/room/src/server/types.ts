@@ -32,7 +32,7 @@ export interface HostOptions<State, A extends Actions<State>>
   ) => boolean | Permission | Promise<boolean | Permission>;
   /**
    * Copies what you need of a room to your own tables. It is called at most once a second, and always for the
-   * last change. It also runs when a room opens in which a call has succeeded, which repairs a crash.
+   * last change. It also runs when a room opens in which a call has succeeded, which repairs a crash or a storage outage.
    *
    * It delays no action, and its calls for one room do not overlap. If one throws, or is still running after 30 s,
    * `onError` is called and it is retried with the latest value, for up to 10 minutes after the last visitor has left.

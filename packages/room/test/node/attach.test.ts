@@ -75,6 +75,23 @@ test('D44: as the only listener, it refuses other upgrades, and after close() it
   await expect(rooms.deleteRoom(roomIdOf('list'))).rejects.toThrow('has been closed');
 });
 
+test('D44: a socket that every listener ignores is closed after 30 s', async (context) => {
+  const { http, dial } = await setUp(context);
+  const own = new WebSocketServer({ noServer: true });
+  http.on('upgrade', (request, socket, head) => {
+    if (request.url === '/chat') own.handleUpgrade(request, socket, head, () => undefined);
+  });
+  vi.useFakeTimers({ toFake: ['setTimeout'] });
+  context.onTestFinished(() => void vi.useRealTimers());
+  const chat = new WebSocket(`ws://127.0.0.1:${(http.address() as AddressInfo).port}/chat`);
+  const [[, wanted]] = await Promise.all([once(http, 'upgrade'), once(chat, 'open')]);
+  const stray = dial('/stray');
+  await once(http, 'upgrade');
+  vi.advanceTimersByTime(30_000);
+  expect([await stray, wanted.destroyed]).toEqual([expect.stringContaining('hang up'), false]);
+  chat.terminate();
+});
+
 test("says what to do if the app's own WebSocketServer refuses a room's socket", async (context) => {
   const { http, dial, onError } = await setUp(context);
   new WebSocketServer({ server: http, path: '/chat' });

@@ -1,13 +1,14 @@
 // Runs the guide's servers with node, and its pages in this process.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, realpathSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { build } from 'esbuild';
 import { expect, type TestContext, test, vi } from 'vitest';
+import { root } from '../../../../scripts/workspace.mjs';
 import { createSecret } from '../../src/index.ts';
-import { CINEMA, open, snippet } from '../server/guide.ts';
+import { CINEMA, GUIDE, open, snippet } from '../server/guide.ts';
 import { createFolder, SOON } from '../server/site.ts';
 import { FOR_NODE } from './process.ts';
 
@@ -78,9 +79,10 @@ test("D31, D32: the guide's login, dashboard, backend and deletion work together
     "'ws://127.0.0.1:3000/rooms'",
     "'ws://127.0.0.1:' + http.address().port + '/rooms'",
   );
+  const guide = readFileSync(path.join(root, GUIDE), 'utf8');
   const login = snippet('// app.ts').replace(
     'authorize({ cluster, headers }) {',
-    "authorize({ cluster, headers, token }) { if (token === serviceToken) return { user: 'backend' };",
+    `authorize({ cluster, headers, token }) { ${/`(if \(token\).*?)`/.exec(guide)?.[1]};`,
   );
   const others = withoutOwnImports(backend + snippet('deleteCinema'));
   const { port } = await (await prepare(context, [APP, login, others].join('\n')))();

@@ -7,6 +7,7 @@ import pg from 'pg';
 import { afterAll, type TestContext, test } from 'vitest';
 import { startBalancer } from '../../../../test-support/balancer.mjs';
 import { startPostgres } from '../../../../test-support/brokers/postgres.mjs';
+import { createRoomServer } from '../../src/node/index.ts';
 import { prepareProgram } from '../node/process.ts';
 import { takeTickets } from '../node/tickets.ts';
 import { knock, SOON, visitorsOf } from '../server/site.ts';
@@ -52,9 +53,17 @@ async function setUp(context: TestContext, { postgres = shared, program = startP
     const [{ url }] = await sql(
       'select url from doyen_claims join doyen_instances on id = instance',
     );
-    return servers.find(({ port }) => url.endsWith(`:${port}`)) as Server;
+    return servers.find(({ port }) => url.endsWith(`:${port}/rooms`)) as Server;
   }
-  return { start, sql, ownerAmong, site: visitorsOf(balancer.port, context) };
+  /** Returns a server in this process. */
+  function create(options: object) {
+    const database = new pg.Pool({ connectionString: DATABASE_URL });
+    const room = { initial: {}, actions: {}, authorize: () => true };
+    const rooms = createRoomServer({ ...room, database, ...options });
+    context.onTestFinished(() => rooms.close().then(() => database.end()));
+    return rooms;
+  }
+  return { start, create, sql, ownerAmong, site: visitorsOf(balancer.port, context) };
 }
 
 test('D42: an overlapping deploy loses no call, and no device carries on alone', async (context) => {
@@ -179,6 +188,29 @@ test.concurrent('D42: a release that has failed does not lock the room', async (
   expect((await second.visit('bob')).value).toEqual(['ann']);
 });
 
+test.concurrent('D43: a release that has failed is repeated, so that another instance can delete the room', async (context) => {
+  const { start, sql } = await setUp(context);
+  const [first, second] = await Promise.all([start(), start()]);
+  await first.visit('cat', { cluster: 'keeps the lease' });
+  await sql(`insert into doyen_claims select '${ROOM}', instance, 'left behind' from doyen_claims`);
+  context.expect(await second.ask('delete')).toBe(null);
+});
+
+test.concurrent('D43: neither a script without a port nor a server with another path holds up a removal', async (context) => {
+  const { start, create } = await setUp(context);
+  const web = await start();
+  const [script, chats] = [create({}), create({ path: '/chats' })];
+  const { url } = await chats.listen();
+  await web.visit('bob', { server: url, cluster: 'chat', initial: {} as never });
+  const eve = await web.visit('eve');
+  // This keeps the script's lease alive.
+  const job = setInterval(() => script.deleteRoom(roomIdOf('old')).catch(() => undefined), 500);
+  context.onTestFinished(() => clearInterval(job));
+  await script.deleteRoom(roomIdOf('old'));
+  context.expect(await web.ask('remove', 'eve')).toBe(null);
+  await context.expect(eve.actions.add('late')).rejects.toMatchObject({ code: 'removed' });
+});
+
 test.concurrent('D42, D31: the owner authorizes a forwarded visitor as it arrived', async (context) => {
   const { expect } = context;
   const { start } = await setUp(context);
@@ -195,6 +227,10 @@ test.concurrent('D42, D31: the owner authorizes a forwarded visitor as it arrive
     expect.not.stringContaining('doyen'),
     [],
   ]);
+  // A forged header does not replace the forwarding instance's own.
+  const purpose = encodeURIComponent(JSON.stringify({ type: 'vacate' }));
+  const forged = await knock(other, { token: 'anyone' }, { headers: { 'doyen-purpose': purpose } });
+  expect(forged.answer).toBe('greeted');
 });
 
 test.concurrent('D42: a failure to forward names instanceUrl', async (context) => {

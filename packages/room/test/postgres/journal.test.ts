@@ -2,6 +2,7 @@ import { journalContract, storeContract } from '@doyen/core/testing';
 import pg from 'pg';
 import { afterAll, describe, expect, it } from 'vitest';
 import { startPostgres } from '../../../../test-support/brokers/postgres.mjs';
+import { Database } from '../../src/node/postgres/database.ts';
 import { PostgresStorage } from '../../src/node/postgres/storage.ts';
 import type { Claim } from '../../src/server/claim.ts';
 
@@ -74,12 +75,18 @@ it('D41: a journal does not continue after entries that the database has lost', 
   await expect(store.journal('key').read()).rejects.toMatchObject({ code: 'storage-corrupt' });
 });
 
-it("hides its tables from another role's grants", async () => {
-  await (await claim()).store.journal('key').append('secret');
-  const client = await pool.connect();
-  await client.query('create role anon; grant select on all tables in schema public to anon');
-  await client.query('set role anon');
-  for (const table of ['instances', 'claims', 'records', 'entries'])
-    expect((await client.query(`table doyen_${table}`)).rows).toEqual([]);
-  client.release(true);
+it("hides its tables from Supabase's API, but not from a backup", async () => {
+  const other = new pg.Pool({ connectionString: await postgres.createDatabase() });
+  await other.query(`create role anon; create role backup;
+    alter default privileges grant all on tables to anon, backup`);
+  await new Database(other).query('table doyen_entries');
+  const client = await other.connect();
+  for (const table of ['instances', 'claims', 'records', 'entries']) {
+    const read = (role: string) =>
+      client.query(`set role ${role}; set row_security = off; table doyen_${table}`);
+    await expect(read('anon')).rejects.toThrow('permission denied');
+    await read('backup');
+  }
+  client.release();
+  await other.end();
 });

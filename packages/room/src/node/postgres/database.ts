@@ -45,10 +45,9 @@ export class Database {
   }
 }
 
-// Without the lock, instances that start together would collide in the catalog. Row-level security does not apply
-// to the tables' owner, but hides them from an API that exposes every table, as Supabase's does. Enabling it a
-// second time could deadlock with another instance's first statements.
-const SCHEMA = `do $$ declare created regclass; begin
+// Without the lock, instances that start together would collide in the catalog. Supabase's API serves every new
+// table to these two roles. Row-level security would stop that too, but also a backup role's pg_dump.
+const SCHEMA = `do $$ declare api_role name; begin
   perform pg_advisory_xact_lock(hashtext('doyen'));
   create table if not exists doyen_instances (
     id text primary key, url text, expires_at timestamptz not null);
@@ -59,10 +58,9 @@ const SCHEMA = `do $$ declare created regclass; begin
   create table if not exists doyen_entries (
     room text, key text, position bigint, journal text not null, entry text not null,
     primary key (room, key, position));
-  for created in select oid from pg_class where not relrowsecurity
-    and oid = any('{doyen_instances, doyen_claims, doyen_records, doyen_entries}'::regclass[])
-  loop
-    execute format('alter table %s enable row level security', created);
+  for api_role in select rolname from pg_roles where rolname in ('anon', 'authenticated') loop
+    execute format(
+      'revoke all on doyen_instances, doyen_claims, doyen_records, doyen_entries from %I', api_role);
   end loop;
 end $$`;
 

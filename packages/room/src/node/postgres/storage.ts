@@ -7,6 +7,7 @@ import { Database, type Pool } from './database.ts';
 /** What the storage needs to know of its own process. */
 export interface Self {
   readonly id: string;
+  /** `null` while it takes no visitors, as in a script that only deletes rooms. */
   url(): string | null;
   /** An instance without rooms lets its lease expire, so that a serverless database can sleep. */
   hasRooms(): boolean;
@@ -21,12 +22,13 @@ export class PostgresStorage implements RoomStorage {
   readonly #pool: Pool;
   readonly #database: Database;
   readonly #self: Self;
-  /** The `onLost` of each claim that this instance believes it holds. */
-  readonly #claims = new Map<string, () => void>();
+  /** The `onLost` of each claim that this instance believes it holds, or `null` while it is asking for it. */
+  readonly #claims = new Map<string, (() => void) | null>();
   #timer: NodeJS.Timeout | undefined;
   #renewal: Promise<void> | undefined;
   /** When the last successful renewal was sent. */
   #renewedAt = -Infinity;
+  #publishedUrl: string | null = null;
 
   constructor(pool: Pool, self: Self) {
     this.#pool = pool;
@@ -50,7 +52,7 @@ export class PostgresStorage implements RoomStorage {
     await this.#ensureLease();
     const [owner] = await this.#database.query<Instance>(
       `select id, url from doyen_claims join doyen_instances on id = instance
-       where room = $1 and id <> $2 and expires_at > now()`,
+       where room = $1 and id <> $2 and expires_at > now() and url is not null`,
       room,
       this.#self.id,
     );
@@ -63,7 +65,7 @@ export class PostgresStorage implements RoomStorage {
       `with others as (select id, url from doyen_instances where id <> $2 and expires_at > now()),
        revoked as (
          delete from doyen_claims where room = $1 and instance <> $2 and instance not in (select id from others)
-       ) table others`,
+       ) select * from others where url is not null`,
       room,
       this.#self.id,
     );
@@ -76,7 +78,8 @@ export class PostgresStorage implements RoomStorage {
   async claim(room: string, onLost: () => void): Promise<Claim | null> {
     await this.#ensureLease();
     const claim = randomUUID();
-    const rows = await this.#database.query(
+    this.#claims.set(claim, null);
+    const inserting = this.#database.query(
       `insert into doyen_claims as old values ($1, $2, $3)
        on conflict (room) do update set instance = $2, claim = $3
        where old.instance = $2 or old.claim = (
@@ -87,18 +90,21 @@ export class PostgresStorage implements RoomStorage {
       this.#self.id,
       claim,
     );
-    if (rows.length === 0) return null;
+    const rows = await inserting.catch((error) => {
+      this.#claims.delete(claim);
+      throw error;
+    });
+    if (rows.length === 0) {
+      this.#claims.delete(claim);
+      return null;
+    }
     this.#claims.set(claim, onLost);
     const claimed = new ClaimedRoom(this.#database, room, claim);
     return {
       store: claimed.store,
       verify: () => claimed.verify(),
       erase: () => claimed.erase(),
-      release: async () => {
-        this.#claims.delete(claim);
-        const statement = 'delete from doyen_claims where room = $1 and claim = $2';
-        await this.#database.query(statement, room, claim);
-      },
+      release: () => this.#release(room, claim),
     };
   }
 
@@ -112,9 +118,17 @@ export class PostgresStorage implements RoomStorage {
       .finally(() => this.#pool.off('error', this.#self.onError));
   }
 
+  async #release(room: string, claim: string): Promise<void> {
+    this.#claims.delete(claim);
+    const statement = 'delete from doyen_claims where room = $1 and claim = $2';
+    await this.#database.query(statement, room, claim);
+  }
+
   async #ensureLease(): Promise<void> {
     await this.open();
     if (performance.now() - this.#renewedAt > LEASE_MS / 2) await this.#renew();
+    // The first renewal precedes binding the port.
+    if (this.#publishedUrl !== this.#self.url()) await this.#renew();
   }
 
   #renew(): Promise<void> {
@@ -127,18 +141,24 @@ export class PostgresStorage implements RoomStorage {
   /** Also finds the claims that have been lost. Their visitors would otherwise see no more changes. */
   async #sendRenewal(): Promise<void> {
     const sentAt = performance.now();
-    const doubted = new Set(this.#claims.keys());
+    const url = this.#self.url();
+    const doubted = new Set([...this.#claims].flatMap(([claim, onLost]) => (onLost ? claim : [])));
     try {
-      const rows = await this.#database.query<{ claim: string }>(
+      const rows = await this.#database.query<{ room: string; claim: string }>(
         `with renewed as (
            insert into doyen_instances values ($1, $2, now() + interval '${LEASE_MS} ms')
            on conflict (id) do update set url = $2, expires_at = excluded.expires_at
-         ) select claim from doyen_claims where instance = $1`,
+         ) select room, claim from doyen_claims where instance = $1`,
         this.#self.id,
-        this.#self.url(),
+        url,
       );
       this.#renewedAt = sentAt;
-      for (const { claim } of rows) doubted.delete(claim);
+      this.#publishedUrl = url;
+      for (const { room, claim } of rows) {
+        doubted.delete(claim);
+        // A release has failed in an outage. Other instances could not delete that room while this one lives.
+        if (!this.#claims.has(claim)) this.#release(room, claim).catch(this.#self.onError);
+      }
     } catch (error) {
       if (performance.now() - this.#renewedAt < LEASE_MS) doubted.clear();
       throw error;
