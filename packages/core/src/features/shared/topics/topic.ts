@@ -115,7 +115,7 @@ export class Topic {
   #fail(cause: unknown): void {
     const { name, clock } = this.#host;
     const code = cause instanceof DoyenError ? cause.code : 'resource-failed';
-    const message = `Topic ${formatValue(this.#topic)} of shared(${formatValue(name)}) failed: ${describeThrown(cause)}`;
+    const message = `Topic ${formatValue(this.#topic)} of shared(${formatValue(name)}) failed: ${describeThrown(cause)} (see error.cause)`;
     const error = new DoyenError(code, message, { cause });
     const entry = entryOf({ type: 'error', error: toPostedError(error, `${name}.listen()`) });
     if (this.#state?.type === 'live') this.#backoff.onRunEnded(clock.now() - this.#state.since);
