@@ -39,6 +39,12 @@ export async function readTopic(
     else if (error.message !== logged) console.warn('[doyen]', error);
     logged = error.message;
   };
+  const deliver = (item: TopicItem): void => {
+    if (item.type === 'event') return listener.onEvent(item.event);
+    if (item.type === 'error') return report(fromPostedError(item.error, operation));
+    logged = undefined;
+    listener.onGap();
+  };
   while (isWanted()) {
     const outcome = new Outcome(operation);
     // `onRestart` makes the stream follow the leader, and outlast outages.
@@ -46,14 +52,8 @@ export async function readTopic(
     const startedAt = node.clock.now();
     try {
       route.call({ method: TOPIC_METHOD, args: [topic, options], scope: null, outcome });
-      for await (const item of outcome.result as AsyncIterable<TopicItem>) {
-        if (item.type === 'event') listener.onEvent(item.event);
-        else if (item.type === 'error') report(fromPostedError(item.error, operation));
-        else {
-          logged = undefined;
-          listener.onGap();
-        }
-      }
+      for await (const items of outcome.result as AsyncIterable<TopicItem[]>)
+        items.forEach(deliver);
     } catch (error) {
       // The stream itself has failed, for example because its handler blocked a worker.
       if (!isWanted()) return;
