@@ -60,8 +60,9 @@ export class ChangeReporter<Change> {
       await source.verify();
       if (source !== this.#source) return;
       source.isDue = false;
+      const call = Promise.resolve(this.#onChange(source.latest as Change));
       this.#nextAt = performance.now() + INTERVAL_MS;
-      await this.#await(Promise.resolve(this.#onChange(source.latest as Change)));
+      await this.#await(call);
       this.#failures = 0;
     } catch (error) {
       source.isDue = true;
