@@ -109,11 +109,16 @@ async function measureRate(clients, durationMs) {
   return (1000 * count) / (performance.now() - startedAt);
 }
 
-/** The balancer has no health checks, so it keeps sending sockets to an owner that has crashed or frozen. */
+/** Unless a fault says so, the balancer has no health checks, and keeps sending sockets to the former owner. */
 const FAULTS = {
   'the owner is replaced in a deploy': ({ owner, unlist }) => unlist() && owner.end('SIGTERM'),
   'the owner is killed': ({ owner }) => owner.end(),
   'the owner freezes': ({ owner }) => owner.signal('SIGSTOP'),
+  async 'the owner freezes, and a health check drops it after 2 s'({ owner, unlist }) {
+    owner.signal('SIGSTOP');
+    await sleep(2000);
+    unlist();
+  },
   async 'the database is down for 2 s'({ postgres }) {
     await postgres.crash();
     await sleep(2000);

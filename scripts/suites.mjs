@@ -197,14 +197,14 @@ export const PROJECTS = [
   {
     name: 'folder',
     description: "every rule of a room's server, on Node with a folder",
-    seconds: 130,
+    seconds: 100,
     isRealTime: true,
     include: ['packages/room/test/node/folder-suite.test.ts'],
   },
   {
     name: 'postgres',
     description: 'rooms in PostgreSQL, with several instances',
-    seconds: 280,
+    seconds: 160,
     isRealTime: true,
     programs: [postgres],
     include: ['packages/room/test/postgres/*.test.ts'],
