@@ -10,7 +10,7 @@ function browserEntryPoints(name: string): string[] {
   const { exports } = JSON.parse(readFileSync(path.join(packages, name, 'package.json'), 'utf8'));
   return Object.values<Record<string, string>>(exports)
     .flatMap((entry) => entry['doyen-source'] ?? [])
-    .filter((file) => !/cloudflare|server/.test(file))
+    .filter((file) => !/cloudflare|\/node\//.test(file))
     .map((file) => `./${name}/${file}`);
 }
 
