@@ -100,7 +100,10 @@ function frame(head: number, length: number): Buffer {
 
 function heldBytes(): number {
   setFlagsFromString('--expose-gc');
-  runInNewContext('gc')();
+  const collect = runInNewContext('gc');
+  collect();
+  // V8 frees dead buffers on another thread, and waits for that only when the next collection begins.
+  collect();
   return process.memoryUsage().arrayBuffers;
 }
 
