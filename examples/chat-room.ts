@@ -21,7 +21,7 @@ export interface Cursor {
 export class ChatRoom {
   /** Whose login the cookie is. */
   user = 'ada';
-  /** Whether the user may read a topic. */
+  /** Whether the user may read a topic, and post to it. */
   mayRead = async (_topic: string) => true;
   /** Called with each new message, whatever its topic. */
   onPost: ((message: Message) => void) | undefined;

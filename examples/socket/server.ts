@@ -19,17 +19,30 @@ export function createBackend(room = new ChatRoom()) {
 }
 
 function serve(socket: Socket, room: ChatRoom): void {
-  socket.on('join', async (topic: string, reply: (isAllowed: boolean) => void) => {
+  /** A client can send anything, and an error in a listener would end the process. */
+  function answer<Args extends unknown[]>(event: string, handle: (...args: Args) => unknown): void {
+    socket.on(event, async (...args) => {
+      const reply = typeof args.at(-1) === 'function' ? args.pop() : undefined;
+      try {
+        const result = await handle(...(args as Args));
+        reply?.(result);
+      } catch {
+        reply?.(false);
+      }
+    });
+  }
+  answer('join', async (topic: string) => {
     const isAllowed = await room.mayRead(topic);
     if (isAllowed) await socket.join(`topic:${topic}`);
-    reply(isAllowed);
+    return isAllowed;
   });
-  socket.on('leave', (topic: string) => socket.leave(`topic:${topic}`));
-  socket.on('history', async (topic: string, reply: (messages: object[]) => void) => {
-    reply((await room.mayRead(topic)) ? room.read({ topic, after: 0 }) : []);
-  });
-  socket.on('send', (id: string, draft: Draft, acknowledge: () => void) => {
-    room.post(id, draft);
-    acknowledge();
+  answer('leave', (topic: string) => socket.leave(`topic:${topic}`));
+  answer('history', async (topic: string) =>
+    (await room.mayRead(topic)) ? room.read({ topic, after: 0 }) : [],
+  );
+  answer('send', async (id: string, draft: Draft) => {
+    const isAllowed = await room.mayRead(draft.topic);
+    if (isAllowed) room.post(id, draft);
+    return isAllowed;
   });
 }

@@ -1,4 +1,5 @@
 import type { Page } from 'playwright-core';
+import { io } from 'socket.io-client';
 import { afterAll, expect, it } from 'vitest';
 import { ChatRoom } from '../../chat-room.ts';
 import { serve } from '../../serve.mjs';
@@ -81,4 +82,14 @@ it('a message is sent again, and stored once, if the connection drops before its
   await expect.poll(() => sender.inputValue('input'), PATIENTLY).toBe('');
   post();
   for (const page of pages) await expectMessages(page);
+});
+
+it('the server survives malformed requests, and stores nothing in a refused room', async () => {
+  room.mayRead = async (topic) => topic !== 'staff';
+  const socket = io(new URL(String(site.local[0])).origin, { transports: ['websocket'] });
+  for (const event of ['join', 'leave', 'history', 'send'])
+    socket.emit(event).emit(event, { toString: 1 }, null, () => undefined);
+  await socket.emitWithAck('send', 'forbidden', { topic: 'staff', text: 'Hello' });
+  expect(room.read({ topic: 'staff', after: 0 })).toEqual([]);
+  socket.close();
 });
