@@ -1,6 +1,6 @@
 import { checkValue, FUNCTION, withMethods } from '@doyen/core/internal';
 import type { Actions } from '@doyen/core/replicated';
-import { checkHostOptions, checkWho, ROOM_ID } from '../server/options.ts';
+import { checkBaseOptions, checkWho, ROOM_ID } from '../server/options.ts';
 import type { AnyOptions } from '../server/types.ts';
 import { RoomObject, route } from './room-object.ts';
 import type { DurableRoom, DurableRoomOptions, ObjectContext, RoomNamespace } from './types.ts';
@@ -35,7 +35,7 @@ export function durableRoom<Env, State extends object, A extends Actions<State>>
   return class extends RoomObject {
     constructor(ctx: ObjectContext, env: Env) {
       const given = options(env) as unknown as AnyOptions;
-      checkHostOptions(given, 'durableRoom()');
+      checkBaseOptions(given, 'durableRoom()');
       super(ctx, env, given);
     }
   };

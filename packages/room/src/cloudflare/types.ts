@@ -1,9 +1,9 @@
 import type { DurableObjectStorage, ServerSocket } from '@doyen/core/internal';
 import type { Actions } from '@doyen/core/replicated';
-import type { HostOptions } from '../server/types.ts';
+import type { BaseServerOptions } from '../server/types.ts';
 
 /** Options for `durableRoom()`. */
-export type DurableRoomOptions<State, A extends Actions<State>> = HostOptions<State, A>;
+export type DurableRoomOptions<State, A extends Actions<State>> = BaseServerOptions<State, A>;
 
 /** The Durable Object of one room. The runtime calls its methods. */
 export interface DurableRoom {

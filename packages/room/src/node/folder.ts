@@ -68,7 +68,7 @@ export class FolderStorage implements RoomStorage {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    // A failure to lock has been reported to whoever opened the folder.
+    // If locking failed, `open()` has already rejected with that error, and there is nothing to unlock.
     const unlock = await this.#lock?.catch(() => undefined);
     if (!this.#loss) await unlock?.();
   }

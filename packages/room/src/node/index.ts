@@ -11,7 +11,7 @@ import { NodeRoomServer } from './room-server.ts';
 
 export type { AuthorizeRequest, ListenOptions, Permission } from '@doyen/core/internal';
 export { roomIdOf } from '@doyen/core/internal';
-export type { HostOptions, RoomChange, RoomRequest } from '../server/types.ts';
+export type { BaseServerOptions, RoomChange, RoomRequest } from '../server/types.ts';
 export type { RoomServerOptions } from './options.ts';
 export type { Pool } from './postgres/database.ts';
 

@@ -27,6 +27,7 @@ export async function forward(
   owner: Instance,
   purpose: Purpose,
 ): Promise<void> {
+  // Node throws for a `Trailer` header without a body, and the visitor must not choose the purpose.
   const { host, trailer, [PURPOSE_HEADER]: forged, ...headers } = given;
   const { response, upgraded } = await send(owner, url, headers, purpose, FORWARD_MS);
   if (!upgraded) return respond(socket, response.statusCode ?? 503);
@@ -43,7 +44,8 @@ export async function command(instance: Instance, room: string, purpose: Command
   const headers = { connection: 'upgrade', upgrade: 'websocket' };
   const { response, upgraded } = await send(instance, path, headers, purpose, COMMAND_MS);
   upgraded?.destroy();
-  if (response.statusCode !== 204) throw new Error(`The instance at ${instance.url} is closing.`);
+  if (response.statusCode === 204) return;
+  throw new Error(`The instance at ${instance.url} is closing or busy (${response.statusCode}).`);
 }
 
 /** Answers an upgrade request without upgrading. */

@@ -1,12 +1,13 @@
 import type { IncomingMessage } from 'node:http';
-import { BASE_PATH, FUNCTION, hasMethods, type Rules } from '@doyen/core/internal';
+import { BASE_PATH, FUNCTION, hasMethods, isString, type Rules } from '@doyen/core/internal';
 import type { Actions } from '@doyen/core/replicated';
-import { checkHostOptions } from '../server/options.ts';
-import type { HostOptions } from '../server/types.ts';
+import { checkBaseOptions } from '../server/options.ts';
+import type { BaseServerOptions } from '../server/types.ts';
 import type { Pool } from './postgres/database.ts';
 
 /** Options for `createRoomServer()`: those of `durableRoom()`, and where the rooms are kept and served. */
-export interface RoomServerOptions<State, A extends Actions<State>> extends HostOptions<State, A> {
+export interface RoomServerOptions<State, A extends Actions<State>>
+  extends BaseServerOptions<State, A> {
   /**
    * A `Pool` from `pg`, in which any number of instances share the rooms. Four tables whose names start with
    * `doyen_` are created when they are missing. `close()` leaves the pool open.
@@ -41,25 +42,23 @@ export type AnyServerOptions = RoomServerOptions<object, Actions<object>>;
 
 /** @throws TypeError or RangeError if an option is missing, unknown or invalid. */
 export function checkServerOptions(given: AnyServerOptions): void {
-  checkHostOptions(given, 'createRoomServer()', RULES);
+  checkBaseOptions(given, 'createRoomServer()', RULES);
   if (given.database && given.directory !== undefined)
     throw new TypeError('createRoomServer(): pass database or directory, but not both.');
 }
 
-const RULES: Rules<Omit<AnyServerOptions, keyof HostOptions<object, Actions<object>>>> = {
+const RULES: Rules<Omit<AnyServerOptions, keyof BaseServerOptions<object, Actions<object>>>> = {
   database: {
     // A `Client` has the same methods, but does not connect again after an outage.
     expected: 'a Pool from pg, as in new pg.Pool({ connectionString })',
     isMet: (pool) => hasMethods(pool, 'query', 'on', 'off') && !hasMethods(pool, 'escapeLiteral'),
   },
-  directory: { type: 'string', expected: 'a path', isMet: (path) => path !== '' && isText(path) },
+  directory: { type: 'string', expected: 'a path', isMet: (path) => isString(path) && path !== '' },
   instanceUrl: {
     type: 'string',
     expected: "an address such as 'http://10.0.0.5:3000'",
-    isMet: (url) => isText(url) && /^(http|ws)s?:\/\/[^/\s]/.test(url),
+    isMet: (url) => isString(url) && /^(http|ws)s?:\/\/[^/\s]/.test(String(url)),
   },
   path: BASE_PATH,
   address: FUNCTION,
 };
-
-const isText = (value: unknown): value is string => typeof value === 'string';

@@ -1,4 +1,10 @@
-import { isLoopback, isOriginAllowed, type Origins, PROXY_HEADERS } from '@doyen/core/internal';
+import {
+  isLoopback,
+  isOriginAllowed,
+  type Origins,
+  PROXY_HEADERS,
+  roomIdOf,
+} from '@doyen/core/internal';
 import type { RoomRequest } from './types.ts';
 
 /** A WebSocket request, as the platform has received it. */
@@ -22,4 +28,9 @@ export function screen(room: string, { host, address, headers }: Arrival, origin
   const isLocal = isLoopback(`http://${host}`) && !PROXY_HEADERS.some((name) => headers.has(name));
   const isExempt = !origins && isLocal && isLoopback(origin ?? '');
   return { client, isOriginAllowed: isExempt || isOriginAllowed({ origin, host }, origins) };
+}
+
+/** Returns `undefined` for a private room, because anyone can give one any name. */
+export function publicNameOf(room: string, cluster: string): string | undefined {
+  return roomIdOf(cluster) === room ? cluster : undefined;
 }

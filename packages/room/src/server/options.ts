@@ -16,7 +16,7 @@ import type { AnyOptions } from './types.ts';
  * @param platformRules - For the options that only this platform has.
  * @throws TypeError or RangeError if an option is missing, unknown or invalid.
  */
-export function checkHostOptions(
+export function checkBaseOptions(
   given: AnyOptions,
   operation: string,
   platformRules: Record<string, Rule> = {},

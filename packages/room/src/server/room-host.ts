@@ -1,5 +1,5 @@
-import { attempt, CLOSE, roomIdOf, type ServerSocket, within } from '@doyen/core/internal';
-import { type Arrival, screen } from './arrival.ts';
+import { attempt, CLOSE, type ServerSocket, within } from '@doyen/core/internal';
+import { type Arrival, publicNameOf, screen } from './arrival.ts';
 import { ChangeReporter } from './changes.ts';
 import { type Claim, type ClaimRoom, withDeadline, wrapStore } from './claim.ts';
 import { joinAsMember, type Member } from './member.ts';
@@ -135,7 +135,7 @@ export class RoomHost {
     const claim = await this.#claimAgain();
     if (!claim) return null;
     const push = this.#changes?.begin(claim.verify);
-    const name = roomIdOf(cluster) === room ? cluster : undefined;
+    const name = publicNameOf(room, cluster);
     try {
       return await joinAsMember(cluster, wrapStore(claim.store, withDeadline), this.#options, {
         onChange: (value) => push?.({ room, cluster: name, value }),

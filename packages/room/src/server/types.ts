@@ -16,7 +16,7 @@ export interface RoomChange<State> extends Pick<RoomRequest, 'room' | 'cluster'>
 }
 
 /** The options of a room's server on any platform. Those that describe the state must match the pages' `joinRoom()`. */
-export interface HostOptions<State, A extends Actions<State>>
+export interface BaseServerOptions<State, A extends Actions<State>>
   extends Omit<ReplicatedOptions<State, A>, 'user' | 'persist'> {
   /** A JSON object or array, used if the room has no state yet. */
   readonly initial: State;
@@ -57,4 +57,4 @@ export interface HostOptions<State, A extends Actions<State>>
   readonly onError?: (error: unknown) => void;
 }
 
-export type AnyOptions = HostOptions<object, Actions<object>>;
+export type AnyOptions = BaseServerOptions<object, Actions<object>>;

@@ -18,7 +18,7 @@ import {
   type Ticket,
   within,
 } from '@doyen/core/internal';
-import type { Client } from './arrival.ts';
+import { type Client, publicNameOf } from './arrival.ts';
 import type { AnyOptions, RoomRequest } from './types.ts';
 
 export interface Reception {
@@ -93,7 +93,7 @@ export class Visitor extends ForwardedSocket {
     this.#reception.onBuffered();
   }
 
-  async #admit({ cluster, key, token, user }: Ticket): Promise<void> {
+  async #admit({ cluster, token, user }: Ticket): Promise<void> {
     // Not at the upgrade, whose status a browser cannot read.
     if (!this.#reception.isOriginAllowed)
       return this.close(CLOSE.otherOrigin, 'origin not allowed');
@@ -101,7 +101,7 @@ export class Visitor extends ForwardedSocket {
       return this.close(CLOSE.unavailable, 'too many arrivals from this address');
     clearTimeout(this.#timer);
     this.stage = 'authorizing';
-    const name = key === undefined ? cluster : undefined;
+    const name = publicNameOf(this.#client.room, cluster);
     const permission = await this.#authorize({ ...this.#client, cluster: name, token });
     const validMs = (permission?.expiresAt ?? Infinity) - Date.now();
     if (!permission || validMs <= 0) this.close(CLOSE.unauthenticated, 'unauthorized');

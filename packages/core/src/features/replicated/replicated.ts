@@ -298,7 +298,7 @@ export class Replicated<State, A = unknown> extends TypedEventTarget<ReplicatedE
     await this.#driver.started;
   }
 
-  /** @internal */
+  /** @internal See `isUsed()`. */
   isUsed(): boolean {
     return (this.#driver.replica.client.published?.stake ?? 0) > 0;
   }

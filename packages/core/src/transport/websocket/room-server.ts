@@ -12,7 +12,7 @@ import { attempt, CLOSE, OPEN, type Socket, type SocketClass, socketClassOf } fr
 import { SocketTransport, type Start } from './transport.ts';
 
 /** The options of `joinRoom()` that concern its `server`. The caller validates them. */
-export interface RoomServerOptions {
+export interface RoomEndpointOptions {
   readonly server: string;
   readonly secret?: string;
   readonly user?: string | undefined;
@@ -24,7 +24,7 @@ export interface RoomServerOptions {
 }
 
 /** Creates the transport from a page to its room's server. */
-export function roomServer(options: RoomServerOptions): Transport {
+export function roomServer(options: RoomEndpointOptions): Transport {
   return new SocketTransport({}, (start) => [new RoomEndpoint(options, start)]);
 }
 
@@ -34,13 +34,13 @@ class RoomEndpoint implements Endpoint {
   readonly #url: URL;
   readonly #cluster: string;
   readonly #key: string | undefined;
-  readonly #options: RoomServerOptions;
+  readonly #options: RoomEndpointOptions;
   readonly #handler: TransportHandler;
   readonly #startedAt = performance.now();
   #denials = 0;
   #isListed = false;
 
-  constructor(options: RoomServerOptions, { handler, own }: Start) {
+  constructor(options: RoomEndpointOptions, { handler, own }: Start) {
     const { server, secret } = options;
     const { cluster, instance, signal } = own;
     if (/^\.\.?$/.test(cluster))
