@@ -13,15 +13,20 @@ async function connect({ key, onTopic, fail, signal }: SharedContext<undefined, 
   };
   await new Promise<void>((resolve) => socket.once('connect', resolve));
 
+  async function ask(event: string, ...args: unknown[]) {
+    const answer = await socket.emitWithAck(event, ...args);
+    if (answer === false) throw new Error(`The server refused the ${event} request`);
+    return answer;
+  }
   onTopic(async ({ topic, emit, signal }) => {
     const onMessage = (message: Message) => message.topic === topic && emit(message);
     socket.on('message', onMessage);
     signal.onabort = () => socket.off('message', onMessage).emit('leave', topic);
-    if (!(await socket.emitWithAck('join', topic))) throw new Error('You may not read this room');
+    await ask('join', topic);
   });
   return {
-    history: (topic: string): Promise<Message[]> => socket.emitWithAck('history', topic),
-    send: (draft: Draft, { id }: CallContext) => socket.emitWithAck('send', id, draft),
+    history: (topic: string): Promise<Message[]> => ask('history', topic),
+    send: (draft: Draft, { id }: CallContext) => ask('send', id, draft),
   };
 }
 

@@ -26,7 +26,8 @@ function serve(socket: Socket, room: ChatRoom): void {
       try {
         const result = await handle(...(args as Args));
         reply?.(result);
-      } catch {
+      } catch (error) {
+        console.warn(`A ${event} request failed: ${error}`);
         reply?.(false);
       }
     });
@@ -38,7 +39,7 @@ function serve(socket: Socket, room: ChatRoom): void {
   });
   answer('leave', (topic: string) => socket.leave(`topic:${topic}`));
   answer('history', async (topic: string) =>
-    (await room.mayRead(topic)) ? room.read({ topic, after: 0 }) : [],
+    (await room.mayRead(topic)) ? room.read({ topic, after: 0 }) : false,
   );
   answer('send', async (id: string, draft: Draft) => {
     const isAllowed = await room.mayRead(draft.topic);

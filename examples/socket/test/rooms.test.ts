@@ -134,7 +134,7 @@ it('H20b: a refused room disturbs no other, and is joined once that is allowed',
   refused.add('d');
   const page = await open('d');
   topics.delete(page);
-  expect(await page.evaluate(() => heard[0])).toBe('You may not read this room');
+  expect(await page.evaluate(() => heard[0])).toBe('The server refused the join request');
   await during(() => sleep(200));
   refused.clear();
   await expect.poll(() => page.evaluate(() => heard.at(-1)), PATIENTLY).toBe('gap');
