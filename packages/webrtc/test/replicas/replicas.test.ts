@@ -126,7 +126,7 @@ async function deploy(program: (runtime: Runtime) => string, { onTestFinished }:
 test.concurrent.for(Object.entries(PROGRAMS))(
   'W7, W8: with %s, a job survives crashes and a rolling deploy without overlap',
   { timeout: 180_000 },
-  async ([, program], context) => {
+  async ([name, program], context) => {
     const { expect } = context;
     const { runs, start, stop, sizes } = await deploy(program, context);
     const running = () => runs.filter(({ to }) => to === Infinity);
@@ -146,5 +146,12 @@ test.concurrent.for(Object.entries(PROGRAMS))(
     const gaps = runs.slice(1).map(({ from }, index) => from - (runs[index]?.to ?? NaN));
     expect(gaps.length).toBeGreaterThanOrEqual(4);
     expect(Math.min(...gaps)).toBeGreaterThanOrEqual(0);
+    // Each runtime has taken over once. Without the refused redial, that needs over 4 s (W8h).
+    if (name === 'websocket()') expect(Math.max(...gaps.slice(0, 3))).toBeLessThan(3500);
+    console.log(
+      name,
+      gaps,
+      runs.map((r) => r.runtime),
+    );
   },
 );

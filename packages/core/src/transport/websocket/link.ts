@@ -5,7 +5,7 @@ import { type FrameChannel, Lanes } from '../lanes.ts';
 import type { SharedSecret } from '../proof.ts';
 import type { Lane, LinkDownReason, SendResult } from '../transport.ts';
 import { type Greeting, Handshake } from './handshake.ts';
-import { attempt, CLOSE, OPEN, type Socket } from './socket.ts';
+import { attempt, CLOSE, isPortClosed, OPEN, type Socket } from './socket.ts';
 import { KEEPALIVE_MS, TICK_MS, Watchdog } from './watchdog.ts';
 
 /** How a link ended, including the socket's close code and reason. */
@@ -15,6 +15,8 @@ export interface Ending {
   readonly reason: string;
   /** The socket stayed silent although the listener is reachable, so there is no need to back off. */
   readonly isHalfOpen?: boolean;
+  /** The host is reachable, but nothing listens on the port. */
+  readonly isPortClosed?: boolean;
 }
 
 export interface LinkEvents {
@@ -110,7 +112,9 @@ export class Link {
       else socket.addEventListener('open', () => this.#handshake.greet());
     }
     socket.addEventListener('message', ({ data }) => this.#onMessage(data));
-    socket.addEventListener('error', () => this.#down({ why: 'failed', code: 1006, reason: '' }));
+    socket.addEventListener('error', (event) =>
+      this.#down({ why: 'failed', code: 1006, reason: '', isPortClosed: isPortClosed(event) }),
+    );
     socket.addEventListener('close', ({ code = 1006, reason = '' }) => {
       // Some edge workers keep a socket half open until this end has closed it, too.
       attempt(() => socket.close());

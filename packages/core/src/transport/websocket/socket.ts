@@ -6,6 +6,7 @@ export interface SocketEvent {
   readonly data?: unknown;
   readonly code?: number;
   readonly reason?: string;
+  readonly error?: unknown;
 }
 
 /** The part of a WebSocket that Doyen uses. Browsers, `ws` for Node, Deno, Bun and workerd have it. */
@@ -73,6 +74,18 @@ export function attempt(act: () => void): boolean {
     return false;
   }
 }
+
+/**
+ * Whether an `error` event says that nothing listens on the port. `ws` and Bun report that, but browsers and
+ * Node's own WebSocket give no cause.
+ */
+export function isPortClosed({ error }: SocketEvent): boolean {
+  const { code, message } = Object(error);
+  // Deno says the same if there is no route. An outage leaves a server's sockets open, so it causes no redial.
+  return code === 'ECONNREFUSED' || (typeof message === 'string' && message.endsWith(DENO_REFUSAL));
+}
+
+const DENO_REFUSAL = 'tcp connect error';
 
 /**
  * Closes an unwanted socket. The peer can still trigger an `error` event, which would crash a Node

@@ -27,6 +27,8 @@ export class SocketTransport implements Transport {
   readonly #links = new Map<string, Link>();
   /** The remote instance and the cost of each link that is up. */
   readonly #routes = new Map<string, { instance: string; cost: number }>();
+  /** The key of each instance's last link that has ended, oldest first, until a hint has used it. */
+  readonly #endedKeys = new Map<string, string>();
   /** Sockets that the application handed over before the node started. */
   readonly #early = new Set<Socket>();
   #start: Start | null = null;
@@ -111,6 +113,16 @@ export class SocketTransport implements Transport {
     return this.#timers.set(callback, delayMs);
   }
 
+  /**
+   * Hints that an instance has probably crashed, once per lost link (W8h). A firewall refuses every redial, and
+   * repeating the hint would depose a leader that is reached through relays at its first pause of a second.
+   */
+  reportAway(instance: string): void {
+    const key = this.#endedKeys.get(instance);
+    this.#endedKeys.delete(instance);
+    if (key !== undefined) this.#start?.handler.hint(key, 'away');
+  }
+
   #link(socket: Socket, dialer?: Dialer): void {
     if (!this.#start) return;
     const { handler, own, secret } = this.#start;
@@ -135,7 +147,7 @@ export class SocketTransport implements Transport {
         message: (bytes) => handler.message(key, bytes),
         down: (ending) => {
           this.#links.delete(key);
-          this.#routes.delete(key);
+          this.#removeRoute(key);
           if (link.isUp) handler.linkDown(key, ending.why);
           if (dialer) dialer.onDown(ending);
           else if (ending.code === CLOSE.unauthenticated) this.#reportAuthFailure();
@@ -154,6 +166,15 @@ export class SocketTransport implements Transport {
     const cost = Math.max(COST, ...older.map((route) => route.cost + 1));
     this.#routes.set(key, { instance, cost });
     return cost;
+  }
+
+  #removeRoute(key: string): void {
+    const route = this.#routes.get(key);
+    if (!route) return;
+    this.#routes.delete(key);
+    this.#endedKeys.set(route.instance, key);
+    const [oldest] = this.#endedKeys.keys();
+    if (oldest !== undefined && this.#endedKeys.size > MAX_LINKS) this.#endedKeys.delete(oldest);
   }
 
   /**

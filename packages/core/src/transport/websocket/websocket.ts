@@ -38,7 +38,9 @@ export interface WebSocketTransport extends Transport {
  */
 export function websocket(options: WebSocketOptions = {}): WebSocketTransport {
   const checked = resolveOptions(options);
-  const transport = new SocketTransport(checked, (start) => endpointsOf(checked, start));
+  const transport: SocketTransport = new SocketTransport(checked, (start) =>
+    endpointsOf(checked, start, transport),
+  );
   const sockets = new WeakMap<object, ForwardedSocket>();
   const handlers: WebSocketTransport['handlers'] = {
     open(socket: ServerSocket) {
@@ -52,19 +54,26 @@ export function websocket(options: WebSocketOptions = {}): WebSocketTransport {
   return Object.assign(transport, { handlers });
 }
 
-function endpointsOf(options: WebSocketOptions, { handler }: Start): Endpoint[] {
+function endpointsOf(
+  options: WebSocketOptions,
+  { handler }: Start,
+  transport: SocketTransport,
+): Endpoint[] {
   const { url: given, protocols = [] } = options;
   if (given === undefined) return [];
   const WebSocket = socketClassOf(options, 'websocket()');
   const others = new Set([given].flat());
   const untried = new Set(others);
-  let hasLink = false;
+  // A single URL may be a load balancer, which can lead to another node next time.
+  const isOneNodePerUrl = Array.isArray(given);
+  /** The instance that each URL last led to. */
+  const reached = new Map<string, string>();
   let isDiscovered = false;
 
   // Two replicas that restart together would otherwise elect a leader before they have met the third.
   function onTried(url: string): void {
     untried.delete(url);
-    if (isDiscovered || untried.size > 0 || (!hasLink && others.size > 0)) return;
+    if (isDiscovered || untried.size > 0 || (reached.size === 0 && others.size > 0)) return;
     isDiscovered = true;
     handler.discovery(0);
   }
@@ -72,13 +81,17 @@ function endpointsOf(options: WebSocketOptions, { handler }: Start): Endpoint[] 
   return [...others].map((url) => ({
     label: `websocket(): cannot connect to ${url.trim().replaceAll(' ', '%20')}`,
     connect: () => new WebSocket(url, [protocols].flat()) as Socket,
-    onUp() {
-      hasLink = true;
+    onUp({ instance }) {
+      const before = reached.get(url) ?? instance;
+      reached.set(url, instance);
+      // A supervisor can restart a replica so quickly that no redial finds its port closed.
+      if (isOneNodePerUrl && before !== instance) transport.reportAway(before);
       onTried(url);
     },
-    onDown({ code }) {
-      // A single URL may be a load balancer, which can lead to another node next time.
-      const isSelf = code === CLOSE.itself && Array.isArray(given);
+    onDown({ code, isPortClosed }) {
+      const before = reached.get(url);
+      if (isPortClosed && before !== undefined) transport.reportAway(before);
+      const isSelf = code === CLOSE.itself && isOneNodePerUrl;
       if (isSelf) others.delete(url);
       onTried(url);
       return isSelf ? 'stop' : 'retry';

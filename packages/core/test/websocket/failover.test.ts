@@ -1,0 +1,112 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { seededRandom } from '../../src/testing/simulator/sim-random.ts';
+import { ERRORS, Replicas } from './replicas.ts';
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  // Its messages would arrive in real time.
+  vi.stubGlobal('MessageChannel', undefined);
+  vi.spyOn(Math, 'random').mockImplementation(seededRandom(1, 0));
+});
+
+afterEach(() => {
+  vi.useRealTimers();
+  vi.unstubAllGlobals();
+  vi.restoreAllMocks();
+});
+
+async function settled(count: number): Promise<Replicas> {
+  const replicas = new Replicas(count);
+  await replicas.settle();
+  expect(replicas.working).toEqual([replicas.at(0)]);
+  return replicas;
+}
+
+describe('a killed leader', () => {
+  it.each([
+    [2, 1],
+    [3, 1],
+    [4, 2],
+    [5, 1],
+    [6, 3],
+    [6, 5],
+  ])('W8h: is replaced within 1.5 s, when of %i replicas %i are killed', async (count, killed) => {
+    const replicas = await settled(count);
+    for (const replica of replicas.all.slice(0, killed)) replicas.kill(replica);
+    await replicas.run(6000);
+    expect(replicas.gapMs).toBeLessThanOrEqual(1500);
+    expect([replicas.working.length, replicas.overlapMs]).toEqual([1, 0]);
+  });
+
+  it('W8h: is replaced within 1.5 s in Deno', async () => {
+    const replicas = await settled(3);
+    replicas.error = ERRORS.refusedInDeno;
+    replicas.kill(replicas.at(0));
+    await replicas.run(6000);
+    expect(replicas.gapMs).toBeLessThanOrEqual(1500);
+  });
+
+  it('W8h: is replaced within 1.5 s if it is restarted before anyone has redialed', async () => {
+    const replicas = await settled(3);
+    replicas.kill(replicas.at(0));
+    replicas.start(replicas.at(0).url);
+    await replicas.run(6000);
+    expect(replicas.gapMs).toBeLessThanOrEqual(1500);
+    expect([replicas.working, replicas.overlapMs]).toEqual([[replicas.at(1)], 0]);
+  });
+
+  it.each([
+    [3, 'inBrowser', 4000, 5500],
+    [3, 'noRoute', 4000, 5500],
+    [2, 'noRoute', 6500, 8500],
+  ] as const)('W8h: of %i is waited for if the error is %s', async (count, error, minMs, maxMs) => {
+    const replicas = await settled(count);
+    replicas.error = ERRORS[error];
+    replicas.kill(replicas.at(0));
+    await replicas.run(10_000);
+    expect(replicas.gapMs).toBeGreaterThan(minMs);
+    expect(replicas.gapMs).toBeLessThan(maxMs);
+  });
+});
+
+it.each([
+  [3, 1, 3000, 5000],
+  [2, 1, 6000, 8000],
+  [4, 2, 20_000, 23_000],
+])(
+  'M10, M16: if of %i replicas %i vanish, the job stops for %i to %i ms',
+  async (count, lost, minMs, maxMs) => {
+    const replicas = await settled(count);
+    for (const replica of replicas.all.slice(0, lost)) replica.fate = 'vanished';
+    await replicas.run(maxMs + 1000);
+    expect(replicas.gapMs).toBeGreaterThan(minMs);
+    expect(replicas.gapMs).toBeLessThan(maxMs);
+  },
+);
+
+describe.each([3, 6])('when a firewall separates the leader of %i from its successor', (count) => {
+  async function separated() {
+    const replicas = await settled(count);
+    replicas.block(replicas.at(0), replicas.at(1));
+    await replicas.run(10_000);
+    return replicas;
+  }
+
+  it('W8h: the leader keeps its term, also through later pauses of 1.5 s', async () => {
+    const replicas = await separated();
+    for (let pauses = 0; pauses < 5; pauses += 1) {
+      replicas.at(0).pausedUntil = Date.now() + 1500;
+      await replicas.run(4300);
+    }
+    expect([replicas.gapMs, replicas.overlapMs]).toEqual([0, 0]);
+    expect(replicas.all.map(({ node }) => node?.leadership.epoch)).toEqual(Array(count).fill(1));
+  });
+
+  it('M21: the successor still takes over within 2.5 s of a kill', async () => {
+    const replicas = await separated();
+    replicas.kill(replicas.at(0));
+    await replicas.run(6000);
+    expect(replicas.gapMs).toBeLessThanOrEqual(2500);
+    expect([replicas.working.length, replicas.overlapMs]).toEqual([1, 0]);
+  });
+});
