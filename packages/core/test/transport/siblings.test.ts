@@ -10,7 +10,7 @@ interface Tab extends Omit<TestNode, 'transport'> {
 }
 
 /** Tabs with local links to each other, which signaling lists. The first one leads. */
-async function openTabs(count: number) {
+async function openTabs(count: number, { hasSignaling = true } = {}) {
   const cluster = new MemoryCluster();
   const ends = new Map<string, Pick<Tab, 'id' | 'instance' | 'handler'>>();
   const silent = new Set<string>();
@@ -18,7 +18,8 @@ async function openTabs(count: number) {
 
   function list(awayId?: string): void {
     const all = [...ends.values()];
-    const peers = all.map(({ id, instance }) => ({ id, instance, isAway: id === awayId }));
+    const listed = hasSignaling ? all : [];
+    const peers = listed.map(({ id, instance }) => ({ id, instance, isAway: id === awayId }));
     for (const { id, handler } of all)
       handler.discovery(
         0,
@@ -117,6 +118,19 @@ it('M13d: a tab that takes over starts with a valid term', async () => {
   await timeUntil(follows(at(1)));
   expect(seen).toEqual([true]);
 });
+
+it.each([
+  [4, 2, 5000],
+  [6, 3, 5000],
+  [6, 5, 8000],
+])(
+  'M10b: if of %i tabs %i vanish, the rest have a leader within %i ms',
+  async (count, lost, ms) => {
+    const { at, hang, timeUntil } = await openTabs(count, { hasSignaling: false });
+    for (let index = 0; index < lost; index += 1) hang(at(index));
+    expect(await timeUntil(follows(at(lost)))).toBeLessThan(ms);
+  },
+);
 
 it('M25a: tabs watch a new leader immediately', async () => {
   const { cluster, at, hang, timeUntil } = await openTabs(6);

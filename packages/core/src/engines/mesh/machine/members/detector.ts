@@ -39,11 +39,19 @@ export function pollDetector(view: View): void {
 }
 
 function isIsolated(view: View, entries: readonly Entry[]): boolean {
-  // A member that has crashed or been suspended does not suggest that this node is isolated.
-  const missing = entries.filter((entry) => isSuspect(entry) && !isLost(view, entry));
+  const missing = entries.filter((entry) => suggestsIsolation(view, entry));
   if (missing.length === 0) return false;
   const deviceCount = countDevices(view, entries);
   return deviceCount >= MIN_ISOLATION_DEVICES && countDevices(view, missing) > deviceCount / 2;
+}
+
+/**
+ * Whether a member is silent in a way that an outage of this node's own network would explain (M10). If every
+ * suspect counted, the survivors of a leader and half of the members would each wait the full suspicion timeout.
+ */
+function suggestsIsolation(view: View, entry: Entry): boolean {
+  if (!isSuspect(entry) || isLost(view, entry)) return false;
+  return !entry.isSilentWhileOnline && !isSibling(view, entry);
 }
 
 export function handleLinkDown(view: View, peer: string, isClean: boolean): void {
@@ -90,7 +98,11 @@ function isPresentIn(peers: Iterable<ListedPeer>, { instance }: Entry): boolean 
 }
 
 function noteHint(view: View, entry: Entry, hint: Hint): void {
-  if (hint === 'silent') return noteSilence(entry);
+  if (hint === 'silent') {
+    // A late answer may only mean that this node's outage has just ended, and its links have yet to recover.
+    entry.isSilentWhileOnline = view.now < entry.heardAt + PROMPT_ANSWER_MS;
+    return noteSilence(entry);
+  }
   if (hint !== 'unreachable') entry.awayAt = hint === 'present' ? -Infinity : view.now;
   applyHint(view, entry, hint);
 }
@@ -266,6 +278,8 @@ export const accusationOf = (record: MemberRecord) => asMessage({ ...record, sta
 
 /** A page that falls silent this soon after it was hidden has probably been suspended (M22). */
 const SUSPENSION_MS = 30_000;
+/** `webrtc()` probes the signaling server after 2.5 s of silence (W10). This allows 2 s for the answer. */
+const PROMPT_ANSWER_MS = 4500;
 /** A member that leaves closes all its links within this time. */
 const LEAVING_MS = 2 * LEAVE_MS;
 /** With fewer peers, a node cannot distinguish its own isolation from their failure (M10). */

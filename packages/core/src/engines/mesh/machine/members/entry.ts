@@ -29,7 +29,7 @@ export interface Entry {
   /** When a leave message last arrived while another link to the member still worked (M7). */
   leftAt: number;
   /**
-   * The member's presence at the signaling server, or `closed` if it closed its last link. Never
+   * The member's presence at the signaling server or its own port, or `closed` if it closed its last link. Never
    * proof (M17).
    */
   hint: 'away' | 'closed' | 'present' | null;
@@ -41,6 +41,8 @@ export interface Entry {
   hiddenAt: number;
   /** Whether its current silence looks like that of a locked phone (M22). */
   isSuspended: boolean;
+  /** Whether the signaling server answered this node early in the member's current silence (M10b). */
+  isSilentWhileOnline: boolean;
   /** The key of the member's last link once that has ended, so that a late hint still applies. */
   lastPeer: string | null;
   /** Whether the member's last message arrived over a link that can speak for anyone (D27). */
@@ -91,6 +93,7 @@ export function createEntry(
     awayAt: -Infinity,
     hiddenAt: -Infinity,
     isSuspended: false,
+    isSilentWhileOnline: false,
     lastPeer: null,
     isTrusted: false,
     hadLocalLink: false,
