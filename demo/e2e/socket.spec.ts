@@ -92,17 +92,32 @@ test('on plain HTTP, rapid clicks leave three members and one socket', async ({
   page,
   server: { demo },
 }) => {
-  const address = Object.values(networkInterfaces())
-    .flat()
-    .find((entry) => entry?.family === 'IPv4' && !entry.internal)?.address;
-  await page.goto(`http://${address}:${demo.port}/`);
-  expect(await page.evaluate(() => isSecureContext)).toBe(false);
+  await openOverPlainHttp(demo, page);
   await expectHealthy(demo, page);
   for (let round = 0; round < 10; round++) {
     for (const name of BUTTONS) await page.getByRole('button', { name }).dispatchEvent('click');
   }
   await expect(page.locator('#headline')).toHaveText(/took over|was back/);
   await expectHealthy(demo, page);
+});
+
+test('on plain HTTP, a second tab takes the socket within seconds when the first closes', async ({
+  page,
+  context,
+  server: { demo },
+}) => {
+  await openOverPlainHttp(demo, page);
+  await expectHealthy(demo, page);
+  const opened = context.waitForEvent('page');
+  await page.getByRole('link', { name: 'Open another tab' }).click();
+  const second = await opened;
+  await expectOrders(second);
+  // Half of the members vanish together. Survivors that took themselves for cut off would wait 22 s.
+  await page.close();
+  await expect
+    .poll(() => socketOwners(demo), { timeout: 12_000 })
+    .toEqual([expect.stringMatching(/Kai|Liv|Max/)]);
+  await expectHealthy(demo, second);
 });
 
 test('the page says that its server is gone, and recovers', async ({ page, server }) => {
@@ -118,6 +133,14 @@ test('the page says that its server is gone, and recovers', async ({ page, serve
   server.demo = await startDemo({ port });
   await expectHealthy(server.demo, page);
 });
+
+async function openOverPlainHttp(demo: DemoServer, page: Page): Promise<void> {
+  const address = Object.values(networkInterfaces())
+    .flat()
+    .find((entry) => entry?.family === 'IPv4' && !entry.internal)?.address;
+  await page.goto(`http://${address}:${demo.port}/`);
+  expect(await page.evaluate(() => isSecureContext)).toBe(false);
+}
 
 /** Waits for one leader with the only socket, and two followers. Returns the leader's name. */
 async function expectHealthy(demo: DemoServer, page: Page): Promise<string> {

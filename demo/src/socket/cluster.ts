@@ -34,7 +34,6 @@ const DETECTION_WITHOUT_LOCKS_MS = 8_000;
 const LINGER_MS = 4_500;
 /** A page reports at least once a second, unless it has crashed or the browser has suspended it. */
 const SILENCE_MS = 4_000;
-const LEAVE_MS = 50;
 
 /** Runs this page's members, and watches the server and the members in other tabs. */
 export class Cluster {
@@ -60,13 +59,7 @@ export class Cluster {
       (name) => new Member(browser, `${name}-${this.#page}`, name, announce),
     );
     this.#channel.onmessage = ({ data }) => this.#onNotice(data);
-    addEventListener('pagehide', () => {
-      // Without Web Locks, the other tabs could wait 20 s for three members that vanish together.
-      for (const member of this.members) member.inject('closed');
-      this.#announce([]);
-      // The browser ends the workers as soon as this returns, before they could have left.
-      for (const end = performance.now() + LEAVE_MS; performance.now() < end; );
-    });
+    addEventListener('pagehide', () => this.#announce([]));
   }
 
   /** The members in other tabs. */
