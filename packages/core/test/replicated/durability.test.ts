@@ -1,5 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
 import { JournalStorage } from '../../src/features/replicated/runtime/storage.ts';
+import { systemHost } from '../../src/platform/system-host.ts';
 import { MemoryJournals } from '../../src/store/memory-journal.ts';
 import type { Simulation } from '../../src/testing/index.ts';
 import { drive, listOn, room, simulateMode } from './room.ts';
@@ -83,7 +84,7 @@ test('at most 32 requests wait for a journal', async () => {
   const storage = new JournalStorage({
     open: () => new MemoryJournals().open('key'),
     createVoter: () => 'voter',
-    now: () => 0,
+    clock: systemHost(),
     onStored,
     onInvalid: vi.fn(),
     onFailure: vi.fn(),

@@ -449,7 +449,7 @@ export class ReplicaDriver implements Environment {
       ...listener,
       open: () => open(`${this.#node.cluster}\n${this.#node.id}\n${this.name}`),
       createVoter: () => (this.#isServer ? SERVER_ID : `${this.self}.${++this.counters.journal}`),
-      now: () => this.now(),
+      clock: this.clock,
       onFailure: (code, cause) => this.#reportStorageError(code, cause),
     });
   }
@@ -458,7 +458,7 @@ export class ReplicaDriver implements Environment {
     return new JournalStorage({
       open: () => open(`${this.#node.cluster}\n${this.name}`),
       createVoter: () => SHARED_STORAGE,
-      now: () => this.now(),
+      clock: this.clock,
       onStored: (request, state) =>
         this.receive(SHARED_STORAGE, replyTo(request as Request, state)),
       onInvalid: this.#onInvalid,

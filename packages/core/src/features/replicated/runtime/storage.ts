@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import type { Clock } from '../../../base/clock.ts';
 import { DoyenError } from '../../../base/error.ts';
 import type { Journal } from '../../../base/journal.ts';
 import { type AcceptorState, applyRequest, emptyAcceptor } from '../protocol/acceptor.ts';
@@ -7,6 +8,7 @@ import { startHistory } from '../protocol/history.ts';
 import type { Message, Request, Write } from '../protocol/messages.ts';
 import { ballotSchema, parse, requestSchema, snapshotSchema } from '../protocol/schema.ts';
 import type { Snapshot } from '../protocol/snapshot.ts';
+import { HangDetector } from './hang-detector.ts';
 
 /** Holds an acceptor's state, and applies requests to it in order. */
 export interface Storage {
@@ -42,7 +44,7 @@ export interface JournalStorageOptions extends StorageListener {
   open(): Journal;
   /** Names a journal that turns out to be empty. A voter that lost its data is a new voter (R6). */
   createVoter(): string;
-  now(): number;
+  readonly clock: Clock;
   /** Replaces `onStored()` for an uncommitted step that exceeds the quota. The journal keeps its vote. */
   onFull?(request: Message<'accept'>, cause: Error): void;
   /** Called after every attempt to open the journal. */
@@ -61,11 +63,12 @@ type Entry =
  *
  * It appends a request first and finds out afterward whether it was accepted. Tabs can therefore
  * share a journal without a read-modify-write transaction, which a hung tab would hold open (R15).
- * While the journal fails, the acceptor carries on in memory without a vote (R20).
+ * While the journal fails or hangs, the acceptor carries on in memory without a vote (R20).
  */
 export class JournalStorage implements Storage {
   readonly #options: JournalStorageOptions;
   readonly #queue: (Write | 'reopen')[] = [];
+  readonly #hangs: HangDetector;
   #state = emptyAcceptor(null);
   #journal: Journal | null = null;
   #reopenAt = -Infinity;
@@ -79,6 +82,7 @@ export class JournalStorage implements Storage {
 
   constructor(options: JournalStorageOptions) {
     this.#options = options;
+    this.#hangs = new HangDetector(options.clock);
   }
 
   /** A request that does not fit is dropped, like a lost message. */
@@ -106,7 +110,8 @@ export class JournalStorage implements Storage {
 
   async #drain(): Promise<void> {
     for (let request = this.#queue[0]; request && !this.#isClosed; request = this.#queue[0]) {
-      if (!this.#journal && this.#options.now() >= this.#reopenAt) {
+      if (this.#hangs.isHung) this.#hangs.probeIfDue(() => this.#probe());
+      else if (!this.#journal && this.#options.clock.now() >= this.#reopenAt) {
         await this.#load().catch(this.#fail);
         this.#options.onOpenAttempt?.(this.#journal !== null);
       }
@@ -120,13 +125,22 @@ export class JournalStorage implements Storage {
   async #load(): Promise<void> {
     const journal = this.#options.open();
     this.#journal = journal;
-    let entries = await journal.read();
-    if (entries.length === 0) {
-      const identity: Entry = { type: 'identity', voter: this.#options.createVoter() };
-      entries = await journal.append(JSON.stringify(identity));
-    }
+    let entries = await this.#hangs.watch(journal.read());
+    if (entries.length === 0) entries = await this.#hangs.watch(this.#appendIdentity(journal));
     this.#checkpointLength = this.#tailLength = 0;
     this.#state = entries.reduce(this.#replay, emptyAcceptor(null));
+  }
+
+  /** Writes, because a disk that hangs can still serve reads from its cache. */
+  async #probe(): Promise<void> {
+    const journal = this.#options.open();
+    await this.#appendIdentity(journal).finally(() => journal.close());
+  }
+
+  /** Only a journal's first identity counts. */
+  #appendIdentity(journal: Journal): Promise<string[]> {
+    const identity: Entry = { type: 'identity', voter: this.#options.createVoter() };
+    return journal.append(JSON.stringify(identity));
   }
 
   async #apply(request: Write): Promise<void> {
@@ -161,7 +175,7 @@ export class JournalStorage implements Storage {
   async #append(request: Write, before: AcceptorState): Promise<void> {
     if (!this.#journal) return;
     const text = JSON.stringify(request);
-    const entries = await this.#journal.append(text);
+    const entries = await this.#hangs.watch(this.#journal.append(text));
     // Another tab's entries came first, and may have changed the verdict.
     if (entries.length > 1) this.#state = entries.reduce(this.#replay, before);
     else this.#tailLength += text.length;
@@ -173,10 +187,10 @@ export class JournalStorage implements Storage {
     const { voter, promised, history } = this.#state;
     const threshold = Math.max(this.#checkpointLength, MIN_COMPACTION_LENGTH);
     if (!this.#journal || voter === null || this.#tailLength < threshold) return;
-    if (this.#options.now() < this.#compactAt) return;
+    if (this.#options.clock.now() < this.#compactAt) return;
     const entry: Entry = { type: 'checkpoint', voter, promised, snapshot: history?.head ?? null };
     const text = JSON.stringify(entry);
-    await this.#journal.compact(text);
+    await this.#hangs.watch(this.#journal.compact(text));
     this.#checkpointLength = text.length;
     this.#tailLength = 0;
   }
@@ -201,7 +215,7 @@ export class JournalStorage implements Storage {
 
   /** Small entries may still fit where a checkpoint does not. */
   readonly #onCompactionFailed = (error: unknown): void => {
-    if (isQuotaError(error)) this.#compactAt = this.#options.now() + REOPEN_MS;
+    if (isQuotaError(error)) this.#compactAt = this.#options.clock.now() + REOPEN_MS;
     else this.#fail(error);
   };
 
@@ -211,7 +225,7 @@ export class JournalStorage implements Storage {
     this.#journal = null;
     this.#state = { ...this.#state, voter: null };
     // A damaged journal is left untouched for inspection.
-    this.#reopenAt = isCorrupt ? Infinity : this.#options.now() + REOPEN_MS;
+    this.#reopenAt = isCorrupt ? Infinity : this.#options.clock.now() + REOPEN_MS;
     if (isCorrupt || !this.#isFailing)
       this.#options.onFailure(isCorrupt ? 'storage-corrupt' : 'storage-failed', error);
     this.#isFailing = true;
