@@ -1,4 +1,5 @@
 // Defines the test suites for both `npm test` and vitest.config.ts. Loads before dependencies are installed.
+import { etcd, etcdctl } from '../test-support/brokers/etcd.mjs';
 import { nats } from '../test-support/brokers/nats.mjs';
 import { postgres } from '../test-support/brokers/postgres.mjs';
 import { redis } from '../test-support/brokers/redis.mjs';
@@ -362,13 +363,15 @@ export const SUITES = [
   {
     name: 'bench',
     description: 'a smoke run of each benchmark (connect and networks only as root)',
-    seconds: 290,
+    seconds: 305,
     isRealTime: true,
     programs: [
       chromium,
       redis,
       nats,
       postgres,
+      etcd,
+      etcdctl,
       ...(canCreateNamespaces ? [coturn, iproute2, nftables, python] : []),
     ],
     // It mixes simulations with deadlines, so it runs alone.
