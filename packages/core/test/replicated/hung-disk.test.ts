@@ -15,11 +15,12 @@ async function stallsOf(sim: Simulation, id: string, forMs: number): Promise<num
   return stalls;
 }
 
-/** Runs each append to a node's journals inside `around`. Call it before the node opens the state. */
-function wrapAppends(
+/** Runs one operation of a node's journals inside `around`. Call it before the node opens the state. */
+function wrapJournals(
   sim: Simulation,
   id: string,
-  around: (append: () => Promise<string[]>) => Promise<string[]>,
+  method: 'read' | 'append',
+  around: (operation: () => Promise<string[]>) => Promise<string[]>,
 ): void {
   const { topology } = sim.node(id).engine;
   if (topology.kind !== 'quorum' || !topology.store?.journal) throw new Error('no journal');
@@ -27,7 +28,7 @@ function wrapAppends(
   const open = topology.store.journal.bind(store);
   const journal = (key: string): Journal => {
     const inner = open(key);
-    return { ...inner, append: (entry) => around(() => inner.append(entry)) };
+    return { ...inner, [method]: (entry: string) => around(() => inner[method](entry)) };
   };
   Object.assign(topology, { store: { ...store, journal } });
 }
@@ -75,7 +76,7 @@ describe('a disk that hangs', () => {
     let victim = '';
     let lostCount = 0;
     for (const id of sim.ids)
-      wrapAppends(sim, id, (append) => {
+      wrapJournals(sim, id, 'append', (append) => {
         if (id !== victim) return append();
         lostCount += 1;
         return new Promise(() => undefined);
@@ -100,16 +101,18 @@ describe('a disk that hangs', () => {
   });
 });
 
-it('R20c: disks that need 7 s for every write still make progress', async () => {
-  const sim = simulateMode('quorum');
-  let delayMs = 0;
-  for (const id of sim.ids)
-    wrapAppends(sim, id, async (append) => {
-      await new Promise<void>((resolve) => sim.node(id).engine.host.timer(resolve, delayMs));
-      return append();
-    });
-  const leader = await open(sim);
-  delayMs = 7000;
-  for (let count = 1; count <= 5; count += 1)
-    expect(await drive(sim, listOn(sim, leader).actions.add('x'))).toBe(count);
-});
+it.each(['read', 'append'] as const)(
+  'R20c: disks that need 7 s for every %s still work',
+  async (method) => {
+    const sim = simulateMode('quorum');
+    for (const id of sim.ids)
+      wrapJournals(sim, id, method, async (operation) => {
+        await new Promise<void>((resolve) => sim.node(id).engine.host.timer(resolve, 7000));
+        return operation();
+      });
+    for (const id of sim.ids) listOn(sim, id);
+    await sim.runUntil(() => listOn(sim, 'n1').isReady, { withinMs: 120_000 });
+    for (let count = 1; count <= 5; count += 1)
+      expect(await drive(sim, listOn(sim, 'n1').actions.add('x'))).toBe(count);
+  },
+);
