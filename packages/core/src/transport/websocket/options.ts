@@ -28,7 +28,11 @@ export interface WebSocketOptions {
   readonly protocols?: string | readonly string[];
   /** The maximum number of sockets, including those still in the handshake. @defaultValue 256 */
   readonly maxLinks?: number;
-  /** The WebSocket class. Required to dial on Node 20. @defaultValue `globalThis.WebSocket` */
+  /**
+   * The WebSocket class. On Node, pass the one from `ws`: Node 20 has none, and that of later versions does
+   * not report a closed port, so a killed replica takes 5 s to replace instead of 1.5 s.
+   * @defaultValue `globalThis.WebSocket`
+   */
   readonly WebSocket?: SocketClass;
 }
 
