@@ -6,11 +6,11 @@ export type LinkDownReason = 'closed' | 'failed' | 'replaced';
  *
  * - `gone`: it released its liveness lock, which proves that it is dead.
  * - `unreachable`: there is no network path to it, but it may be alive.
- * - `away`, `present`: whether it is connected to the signaling server. A member whose port has
- *   closed is `away` too. This proves nothing.
+ * - `away`, `present`: whether it is connected to the signaling server. This proves nothing.
+ * - `refused`: its address refuses connections, or leads to another node. A firewall can cause that too.
  * - `silent`: it has stopped responding, although the signaling server has answered this node since.
  */
-export type Hint = 'gone' | 'unreachable' | 'away' | 'present' | 'silent';
+export type Hint = 'gone' | 'unreachable' | 'away' | 'present' | 'refused' | 'silent';
 
 /** A node that a server lists in the cluster, whether or not there is a link to it. */
 export interface ListedPeer {

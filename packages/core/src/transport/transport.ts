@@ -84,7 +84,7 @@ export interface TransportHandler {
   linkDown(peer: string, why: LinkDownReason): void;
   /** Delivers a message. Do not modify `bytes` afterward: the application receives a view of it. */
   message(peer: string, bytes: Uint8Array): void;
-  /** Reports what is known about the node behind a link. `away` may also follow `linkDown()`. */
+  /** Reports what is known about the node behind a link. `away` and `refused` may also follow `linkDown()`. */
   hint(peer: string, kind: Hint): void;
   /**
    * Reports that discovery has completed and `pending` discovered peers are still connecting. Call

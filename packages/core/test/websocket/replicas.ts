@@ -8,6 +8,10 @@ const STEP_MS = 50;
 /** What the `error` event of a failed connection carries in each runtime. */
 export const ERRORS = {
   refused: { code: 'ECONNREFUSED' },
+  refusedOverIpv4: {
+    code: 'EADDRNOTAVAIL',
+    errors: [{ code: 'EADDRNOTAVAIL' }, { code: 'ECONNREFUSED' }],
+  },
   refusedInDeno: { code: 19, message: 'failed to connect to WebSocket: tcp connect error' },
   noRoute: { code: 'ENETUNREACH' },
   inBrowser: undefined,
@@ -86,10 +90,9 @@ export class Replicas {
     replica.fate = 'killed';
   }
 
-  /** Resets and then refuses the connections between two replicas, as a firewall does. */
-  block(one: Replica, other: Replica): void {
-    this.#isBlocked = (...ends) =>
-      ends.includes(one) && ends.includes(other) && ends[0] !== ends[1];
+  /** Resets and then refuses the connections that match in either direction, as a firewall does. */
+  block(matches: (one: Replica, other: Replica) => boolean): void {
+    this.#isBlocked = (one, other) => matches(one, other) || matches(other, one);
     for (const socket of this.#sockets)
       if (socket.far && this.#isBlocked(socket.owner, socket.far.owner)) socket.close(1006);
   }

@@ -34,6 +34,8 @@ export class Dialer {
   /** The faults of the current outage. */
   readonly #reported = new Set<FaultCode>();
   #dialedAt = 0;
+  /** `Infinity` unless the current socket has become a link. */
+  #linkedAt = Infinity;
   #isStopped = false;
   #cancel: (() => void) | undefined;
 
@@ -45,6 +47,7 @@ export class Dialer {
   dial(): void {
     if (this.#isStopped) return;
     this.#dialedAt = performance.now();
+    this.#linkedAt = Infinity;
     try {
       this.#host.link(this.endpoint.connect(), this);
     } catch (error) {
@@ -59,6 +62,7 @@ export class Dialer {
   }
 
   onUp(greeting: Greeting): void {
+    this.#linkedAt = performance.now();
     this.#reported.clear();
     if (!this.#isStopped) this.endpoint.onUp(greeting);
   }
@@ -71,6 +75,9 @@ export class Dialer {
     const { code, reason, isHalfOpen } = ending;
     if (next === 'renew' || isHalfOpen || performance.now() - this.#dialedAt > SETTLED_MS)
       for (const backoff of Object.values(this.#backoffs)) backoff.reset();
+    // A failover waits for this redial (W8h). A link that outlasted the longest delay cannot cause a tight loop.
+    if (performance.now() - this.#linkedAt > MAX_REDIAL_MS)
+      this.#backoffs['websocket-unreachable'].reset();
     const fault = isRefusal(ending) ? 'websocket-refused' : 'websocket-unreachable';
     this.#cancel = this.#host.timer(() => this.dial(), this.#backoffs[fault].nextDelayMs());
     if (next === 'renew' || code === CLOSE.done || this.#reported.has(fault)) return;

@@ -80,8 +80,10 @@ export function attempt(act: () => void): boolean {
  * Node's own WebSocket give no cause.
  */
 export function isPortClosed({ error }: SocketEvent): boolean {
-  const { code, message } = Object(error);
-  // Deno says the same if there is no route. An outage leaves a server's sockets open, so it causes no redial.
+  const { code, errors, message } = Object(error);
+  // Node tries every address of a name, and an unusable IPv6 address may come first.
+  if (Array.isArray(errors)) return errors.some((each) => each?.code === 'ECONNREFUSED');
+  // Deno says the same if there is no route. That affects every member, and is then ignored (M17e).
   return code === 'ECONNREFUSED' || (typeof message === 'string' && message.endsWith(DENO_REFUSAL));
 }
 

@@ -117,10 +117,10 @@ export class SocketTransport implements Transport {
    * Hints that an instance has probably crashed, once per lost link (W8h). A firewall refuses every redial, and
    * repeating the hint would depose a leader that is reached through relays at its first pause of a second.
    */
-  reportAway(instance: string): void {
+  reportRefusal(instance: string): void {
     const key = this.#endedKeys.get(instance);
     this.#endedKeys.delete(instance);
-    if (key !== undefined) this.#start?.handler.hint(key, 'away');
+    if (key !== undefined) this.#start?.handler.hint(key, 'refused');
   }
 
   #link(socket: Socket, dialer?: Dialer): void {

@@ -85,12 +85,12 @@ function endpointsOf(
       const before = reached.get(url) ?? instance;
       reached.set(url, instance);
       // A supervisor can restart a replica so quickly that no redial finds its port closed.
-      if (isOneNodePerUrl && before !== instance) transport.reportAway(before);
+      if (isOneNodePerUrl && before !== instance) transport.reportRefusal(before);
       onTried(url);
     },
     onDown({ code, isPortClosed }) {
       const before = reached.get(url);
-      if (isPortClosed && before !== undefined) transport.reportAway(before);
+      if (isPortClosed && before !== undefined) transport.reportRefusal(before);
       const isSelf = code === CLOSE.itself && isOneNodePerUrl;
       if (isSelf) others.delete(url);
       onTried(url);

@@ -72,10 +72,12 @@ export function handleLinkDown(view: View, peer: string, isClean: boolean): void
   if (isClean && entry.hint !== 'away') applyHint(view, entry, 'closed');
 }
 
-/** Applies a transport's hint. `away` may arrive after the member's last link has ended (M17). */
+/** Applies a transport's hint. `away` and `refused` may arrive after the member's last link has ended (M17). */
 export function handleHint(view: View, peer: string, hint: Hint): void {
   const isLate = ({ lastPeer, instance }: Entry) =>
-    hint === 'away' && lastPeer === peer && linksOf(view, instance).length === 0;
+    (hint === 'away' || hint === 'refused') &&
+    lastPeer === peer &&
+    linksOf(view, instance).length === 0;
   const entry = entryOf(view, view.links.get(peer)?.instance) ?? others(view).find(isLate);
   if (entry) noteHint(view, entry, hint);
 }
@@ -103,8 +105,11 @@ function noteHint(view: View, entry: Entry, hint: Hint): void {
     entry.isSilentWhileOnline = view.now < entry.heardAt + PROMPT_ANSWER_MS;
     return noteSilence(entry);
   }
-  if (hint !== 'unreachable') entry.awayAt = hint === 'present' ? -Infinity : view.now;
-  applyHint(view, entry, hint);
+  if (hint !== 'unreachable') {
+    entry.isRefused = hint === 'refused' && entry.hint !== 'away';
+    entry.awayAt = hint === 'present' ? -Infinity : view.now;
+  }
+  applyHint(view, entry, hint === 'refused' ? 'away' : hint);
 }
 
 /**
@@ -135,7 +140,11 @@ export function handleLost(view: View, instance: string, reporter: string): void
 }
 
 /** Only `gone` is proof (B1). Weaker signs of failure trigger an immediate probe (M17). */
-function applyHint(view: View, entry: Entry, hint: Exclude<Hint, 'silent'> | 'closed'): void {
+function applyHint(
+  view: View,
+  entry: Entry,
+  hint: Exclude<Hint, 'refused' | 'silent'> | 'closed',
+): void {
   if (hint === 'gone') return removeMember(view, entry.record, hint);
   if (hint === entry.hint) return;
   if (hint !== 'unreachable') entry.hint = hint;
@@ -214,8 +223,24 @@ function judge(view: View, entry: Entry): void {
   const evictAt = entry.suspectedAt + view.options.detection.suspicionMs;
   if (!isVerdictDue(view, entry, isSuspect(entry) ? evictAt : quietAt(view, entry))) return;
   if (isSuspect(entry)) removeMember(view, entry.record, 'evicted');
+  else if (isRefusalInDoubt(view, entry)) forgetRefusal(entry);
   else suspect(view, entry);
   wake(view);
+}
+
+/**
+ * Whether this node has lost several members together, and reaches nobody. That is more likely its own
+ * proxy or firewall than a crash of them all, and trusting the refusal would start a second job (M17e).
+ */
+function isRefusalInDoubt(view: View, entry: Entry): boolean {
+  if (!entry.isRefused || view.links.size > 0) return false;
+  return others(view).some((other) => other !== entry && other.suspectedAt > entry.awayAt);
+}
+
+function forgetRefusal(entry: Entry): void {
+  entry.isRefused = false;
+  entry.hint = null;
+  entry.awayAt = -Infinity;
 }
 
 /** When a member becomes a suspect if it stays silent. */

@@ -29,7 +29,7 @@ export interface Entry {
   /** When a leave message last arrived while another link to the member still worked (M7). */
   leftAt: number;
   /**
-   * The member's presence at the signaling server or its own port, or `closed` if it closed its last link. Never
+   * The member's presence at the signaling server, or `closed` if it closed its last link. Never
    * proof (M17).
    */
   hint: 'away' | 'closed' | 'present' | null;
@@ -37,6 +37,8 @@ export interface Entry {
   hintUntil: number;
   /** When the member was reported away or gone, or `-Infinity` if it has returned since. */
   awayAt: number;
+  /** Whether the member counts as away only because its address refused a connection (M17e). */
+  isRefused: boolean;
   /** When the member's page went from visible to hidden, or `-Infinity` if this node saw no such change. */
   hiddenAt: number;
   /** Whether its current silence looks like that of a locked phone (M22). */
@@ -91,6 +93,7 @@ export function createEntry(
     hint: null,
     hintUntil: now,
     awayAt: -Infinity,
+    isRefused: false,
     hiddenAt: -Infinity,
     isSuspended: false,
     isSilentWhileOnline: false,

@@ -5,7 +5,7 @@ import type { View } from './view.ts';
 
 /**
  * Whether a member is a suspect that is not worth waiting for: the signaling server has lost it too
- * (M17), its port is closed (W8h), or its device has suspended it (M22).
+ * (M17), its port is closed (M17e), or its device has suspended it (M22).
  */
 export function isLost(view: View, entry: Entry): boolean {
   if (!isSuspect(entry)) return false;
