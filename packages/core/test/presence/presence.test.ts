@@ -127,7 +127,7 @@ it.each([8180, 100_000])(
     expect([presence.value, seenBy('n2')]).toEqual([{ x: 0 }, ['n1:0']]);
     expect(codesOf(sim, 'n1', 'fault')).toEqual(['invalid-value']);
 
-    presence.update({ x: 1 });
+    presence.update({ x: 1, note: '' });
     presence.update({ note });
     await sim.run(1000);
     expect(seenBy('n2')).toEqual(['n1:1']);
@@ -147,6 +147,20 @@ it('P4a: a cursor keeps moving between oversized selections, which log one warni
   expect(presence.value).toEqual({ x: 59 });
   expect(warn).toHaveBeenCalledOnce();
   expect(warn.mock.calls[0]?.[1]).toContain('skipped a change to "note"');
+});
+
+it('P4a: an oversized drag emits one fault, although the cursor moves between its updates', async () => {
+  const { sim, on } = await room(1);
+  const presence = on('n1');
+  for (const expected of [['invalid-value'], ['invalid-value', 'invalid-value']]) {
+    for (const x of range(60)) {
+      presence.update({ x });
+      presence.update({ note: range(3000 + x) });
+    }
+    presence.update({ note: [] });
+    await sim.run(100);
+    expect(codesOf(sim, 'n1', 'fault')).toEqual(expected);
+  }
 });
 
 it('P4a: an oversized initial value throws', async () => {

@@ -30,7 +30,7 @@ export interface Presence<Value> {
    * and less often to more than seven others (about thirty through a server), or above 1 KiB. Needs no `this`.
    *
    * An update that would make the value larger than 8 KiB of JSON is skipped. The node then emits one
-   * `invalid-value` fault, and no other until an update has fit.
+   * `invalid-value` fault, and no other until each skipped field has had an update that fits.
    *
    * @throws TypeError if `changes` is not an object, or `DoyenError` `invalid-value` if it is not JSON. The
    * value then stays as it was.
@@ -92,8 +92,8 @@ class NodePresence extends EventTarget implements Feature {
   #members: readonly Member[] = [];
   #refreshedAt = -Infinity;
   #isRefreshScheduled = false;
-  /** Whether the last update was too large. */
-  #isSkipping = false;
+  /** The fields whose last update was too large. A cursor that moves during an oversized drag must not clear them. */
+  readonly #skippedFields = new Set<string>();
 
   constructor(node: FeatureHost, user: Promise<string>) {
     super();
@@ -146,13 +146,14 @@ class NodePresence extends EventTarget implements Feature {
       // Checked by itself too, because spreading would accept a string or a Map.
       toValue(changes, 'presence.update()');
       const value = toValue({ ...this.value, ...changes }, 'presence.update()');
-      this.#isSkipping = false;
+      for (const field of Object.keys(changes)) this.#skippedFields.delete(field);
       return value;
     } catch (error) {
       if (Object(error).code !== 'too-large') throw error;
-      if (this.#isSkipping) return null;
-      // Set first, because a listener may call update() again.
-      this.#isSkipping = true;
+      const isReported = this.#skippedFields.size > 0;
+      // Added first, because a listener may call update() again.
+      for (const field of Object.keys(changes)) this.#skippedFields.add(field);
+      if (isReported) return null;
       const message = `presence.update() skipped a change to ${formatValue(Object.keys(changes).join(', '))}, which would make the presence larger than 8 KiB. Send less, such as a selection's bounds instead of its items.`;
       this.#node.fault('invalid-value', message, error);
       return null;
