@@ -139,4 +139,6 @@ export type EngineEvent =
   /** `introductionsDueAt` may have changed. */
   | { readonly type: 'introduced' }
   /** The page is closing. Only what is sent during this event precedes the node's goodbye. */
-  | { readonly type: 'closing' };
+  | { readonly type: 'closing' }
+  /** The page is about to be frozen or put in the back/forward cache, and may never run again. */
+  | { readonly type: 'freezing' };

@@ -291,6 +291,7 @@ export class DoyenNode extends TypedEventTarget<NodeEventMap> {
       case 'termconfirm':
       case 'unreadable':
       case 'introduced':
+      case 'freezing':
       case 'jobchange':
       case 'reachchange':
         return;

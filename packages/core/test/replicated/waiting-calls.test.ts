@@ -3,7 +3,8 @@ import { SERVER_ID } from '../../src/base/member.ts';
 import { type ActionContext, replicated } from '../../src/features/replicated/index.ts';
 import { openAsRoom } from '../../src/features/replicated/open-as-room.ts';
 import { MemoryJournals } from '../../src/store/memory-journal.ts';
-import { simulate } from '../../src/testing/index.ts';
+import { type Simulation, simulate } from '../../src/testing/index.ts';
+import type { SimHost } from '../../src/testing/simulator/sim-host.ts';
 import { drive } from './room.ts';
 import { codesOf, MiB, range } from './story.ts';
 
@@ -136,6 +137,28 @@ describe.each([
     sim.crash('ann');
     await returnOnline();
     expect(textsOf(bob.value)).toEqual(['old', 'a', 'b']);
+  });
+
+  describe.each(['pagehide', 'freeze'] as const)('in the last task before %s', (event) => {
+    const end = (sim: Simulation, id: string) => {
+      const node = sim.node(id);
+      (node.engine.host as SimHost).lifecycle(event);
+      // The node has already left, but the simulator's checks expect every departure to go through leave().
+      if (event === 'pagehide') void node.leave();
+      else sim.pause(id);
+    };
+
+    it.each(['ann', 'bob'] as const)('R38f: of %s reaches the others, and runs once', async (id) => {
+      const { sim, open, reconnect, ...pages } = await office(hasServer);
+      void errorOf(pages[id].actions.count());
+      end(sim, id);
+      await sim.run(15_000);
+      expect(pages[id === 'ann' ? 'bob' : 'ann'].value.count).toBe(1);
+      if (event === 'freeze') sim.crash(id);
+      const next = open(id);
+      await reconnect();
+      expect([next.value.count, next.pending, next.undone]).toEqual([1, 0, []]);
+    });
   });
 
   it('R38: runs once, although the host ran it and two tabs open together', async () => {

@@ -215,6 +215,7 @@ export class MeshEngine implements Engine {
       this.driver.input((machine) => machine.discovery(pending, listed)),
     lifecycle: (kind) => {
       if (kind === 'pagehide') this.#listener({ type: 'closing' });
+      if (kind === 'freeze') this.#listener({ type: 'freezing' });
       this.driver.input((machine) => machine.lifecycle(kind));
     },
     fault: (code, message, cause) => this.driver.fault(code, message, cause),

@@ -23,6 +23,11 @@ const page = {
     room.actions.add(item).catch(() => undefined);
     return room.pending;
   },
+  /** Makes one call in each event of an unload. The second finds the first one's write unfinished. */
+  callOnUnload(): void {
+    addEventListener('pagehide', () => page.click('pagehide'));
+    document.addEventListener('visibilitychange', () => page.click('visibilitychange'));
+  },
   value: () => room.value,
 };
 

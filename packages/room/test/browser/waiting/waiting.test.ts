@@ -49,3 +49,24 @@ it.each<[string, (tab: Page) => Promise<unknown>]>([
   await release();
   await expect.poll(() => host.evaluate(() => page.value()), EVENTUALLY).toEqual(list);
 });
+
+const UNLOAD_CALLS = ['pagehide', 'visibilitychange'];
+
+it.each<['guest' | 'host', string, (tab: Page) => Promise<unknown>]>([
+  ['guest', 'closes', (tab) => tab.close({ runBeforeUnload: true })],
+  ['guest', 'reloads', (tab) => tab.reload()],
+  ['host', 'reloads', (tab) => tab.reload()],
+])('R38f: another device gets the calls that a %s makes while it %s', async (role, _, end) => {
+  const cluster = crypto.randomUUID();
+  const [host, guest] = [await browser.openDevice(), await browser.openDevice()];
+  for (const tab of [host, guest]) await tab.evaluate((given) => page.join(given), cluster);
+  const [leaving, staying] = role === 'host' ? [host, guest] : [guest, host];
+  await guest.evaluate(() => page.add('bread'));
+  const listOn = (tab: Page) => () => tab.evaluate(() => page.value());
+  await expect.poll(listOn(host), EVENTUALLY).toEqual(['bread']);
+  // The guest may have started alone. This call ends only after the merge, so the room is then idle.
+  await guest.evaluate(() => page.add('milk'));
+  await leaving.evaluate(() => page.callOnUnload());
+  await end(leaving);
+  await expect.poll(listOn(staying), EVENTUALLY).toEqual(['bread', 'milk', ...UNLOAD_CALLS]);
+});

@@ -54,6 +54,8 @@ export interface Environment {
   trusts(instance: string): boolean;
   /** Whether a member is known to have left or crashed. */
   hasDeparted(instance: string): boolean;
+  /** Also finds a member that left while its message was queued, as an unloading page does (R38f). */
+  findSender(instance: string): Member | undefined;
   /** Whether messages to a member are relayed only because its link has yet to open. */
   isConnecting(instance: string): boolean;
   fault(code: FaultCode, message: string, cause?: unknown): void;

@@ -44,8 +44,8 @@ export interface DriverListener {
 }
 
 export interface DriverContext {
-  /** Instances that are known to have left or crashed. */
-  readonly departed: ReadonlySet<string>;
+  /** The members that are known to have left or crashed, by instance. */
+  readonly departed: ReadonlyMap<string, Member>;
   readonly counters: Counters;
 }
 
@@ -73,7 +73,7 @@ export class ReplicaDriver implements Environment {
   readonly #transfers: Transfers;
   readonly #ownStorage: Storage;
   readonly #sharedStorage: JournalStorage | null;
-  readonly #departed: ReadonlySet<string>;
+  readonly #departed: ReadonlyMap<string, Member>;
   readonly #copies: Copies | null;
   #definition: Definition;
   #isStarted = false;
@@ -174,6 +174,14 @@ export class ReplicaDriver implements Environment {
     this.replica.saveWaiting();
     // The application's own listener can come after the node's, and may submit an open edit.
     this.loop.push(() => this.replica.saveWaiting());
+  }
+
+  /** Sends and saves the page's calls in this task, because it may not get another (R38f). */
+  flush(): void {
+    this.loop.runNow();
+    // A host has only sent its calls to itself so far. The second batch runs and proposes them.
+    this.loop.runNow();
+    this.replica.saveWaiting();
   }
 
   /** Closes the state, and deletes what this device has stored of it. */
@@ -347,6 +355,10 @@ export class ReplicaDriver implements Environment {
 
   hasDeparted(instance: string): boolean {
     return this.#departed.has(instance);
+  }
+
+  findSender(instance: string): Member | undefined {
+    return this.#findMember(instance) ?? this.#departed.get(instance);
   }
 
   isConnecting(instance: string): boolean {

@@ -45,6 +45,11 @@ export class Loop {
     this.#clock.nextTask(() => this.#run());
   }
 
+  /** Runs the scheduled batch, if there is one, without waiting for its task. */
+  runNow(): void {
+    if (this.#state === 'scheduled') this.#run();
+  }
+
   wakeAt(time: number): void {
     if (time >= this.#wakeAt || this.#state === 'stopped') return;
     this.#wakeAt = time;

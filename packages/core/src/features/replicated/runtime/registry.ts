@@ -25,7 +25,7 @@ class Registry implements Feature {
   readonly channel = REPLICATION_CHANNEL;
   readonly #node: FeatureHost;
   readonly #drivers = new Map<string, ReplicaDriver>();
-  readonly #departed = new Set<string>();
+  readonly #departed = new Map<string, Member>();
   readonly #device: Promise<string>;
 
   constructor(node: FeatureHost) {
@@ -106,6 +106,7 @@ class Registry implements Feature {
     for (const driver of this.#running) {
       const { loop, replica } = driver;
       if (isHidden) driver.onHidden();
+      if (event.type === 'closing' || event.type === 'freezing') driver.flush();
       if (isLoss || isPromotion) driver.reloadCopies();
       if (event.type !== 'change') loop.schedule();
       else loop.push(() => replica.onLeaderChange(event.leader?.instance ?? null, event.reason));
@@ -136,8 +137,8 @@ class Registry implements Feature {
     else if (message.type === 'hello') sendPacket(this.#node, from, name, { type: 'absent' });
   }
 
-  #onDeparture({ instance }: Member): void {
-    const [oldest] = this.#departed.add(instance);
+  #onDeparture(member: Member): void {
+    const [oldest] = this.#departed.set(member.instance, member).keys();
     if (oldest && this.#departed.size > MAX_DEPARTED_MEMBERS) this.#departed.delete(oldest);
   }
 

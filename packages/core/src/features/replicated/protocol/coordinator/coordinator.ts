@@ -49,7 +49,7 @@ export class Coordinator {
       else phase.onAccepted(from, message);
     } else if (message.type === 'full') phase.onFull(message);
     else if (message.type === 'calls') {
-      const caller = this.#context.env.members.find(({ instance }) => instance === from);
+      const caller = this.#context.env.findSender(from);
       if (caller) phase.onCalls(caller, message);
     } else if (message.type === 'replay') phase.onReplay(from, message);
   }
