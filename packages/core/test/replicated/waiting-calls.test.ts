@@ -39,7 +39,7 @@ const textsOf = ({ items }: { items: readonly { text: string }[] }) =>
   items.map(({ text }) => text);
 
 /** A board that Bob hosts, unless it has a server. A page's id is its device, followed by a tab's number. */
-async function office(hasServer: boolean) {
+async function office(hasServer: boolean, hasStore = false) {
   const sim = simulate({ seed: 1, nodes: 0 });
   sim.net.latency([20, 20]);
   const disks: Record<string, MemoryJournals> = {};
@@ -61,7 +61,9 @@ async function office(hasServer: boolean) {
         },
       });
     };
-    Object.defineProperty(node.engine, 'topology', { value: { ...node.engine.topology, journal } });
+    Object.defineProperty(node.engine, 'topology', {
+      value: { ...node.engine.topology, journal, hasStore },
+    });
     const state = replicated(node, 'board', initial, {
       actions: code.actions,
       version: code.version,
@@ -148,18 +150,43 @@ describe.each([
       else sim.pause(id);
     };
 
-    it.each(['ann', 'bob'] as const)('R38f: of %s reaches the others, and runs once', async (id) => {
-      const { sim, open, reconnect, ...pages } = await office(hasServer);
-      void errorOf(pages[id].actions.count());
-      end(sim, id);
-      await sim.run(15_000);
-      expect(pages[id === 'ann' ? 'bob' : 'ann'].value.count).toBe(1);
-      if (event === 'freeze') sim.crash(id);
-      const next = open(id);
-      await reconnect();
-      expect([next.value.count, next.pending, next.undone]).toEqual([1, 0, []]);
-    });
+    it.each(['ann', 'bob'] as const)(
+      'R38f: of %s reaches the others, and runs once',
+      async (id) => {
+        const { sim, open, reconnect, ...pages } = await office(hasServer);
+        void errorOf(pages[id].actions.count());
+        end(sim, id);
+        await sim.run(15_000);
+        expect(pages[id === 'ann' ? 'bob' : 'ann'].value.count).toBe(1);
+        if (event === 'freeze') sim.crash(id);
+        const next = open(id);
+        await reconnect();
+        expect([next.value.count, next.pending, next.undone]).toEqual([1, 0, []]);
+      },
+    );
   });
+
+  it.each([false, true])(
+    'R38g: overtakes an unfinished write when its page freezes, unless it has a store (%s)',
+    async (hasStore) => {
+      const { sim, writes, ann, bob, cutOff, returnOnline } = await office(hasServer, hasStore);
+      cutOff();
+      void ann.actions.add('a');
+      sim.hide('ann');
+      await sim.run(0);
+      const started = writes['ann'] ?? 0;
+      void ann.actions.add('b');
+      sim.freeze('ann');
+      expect(writes['ann']).toBe(started + (hasStore ? 0 : 1));
+      sim.resume('ann');
+      void ann.actions.add('c');
+      await sim.run(400);
+      expect(codesOf(sim, 'ann', 'fault')).toEqual([]);
+      sim.crash('ann');
+      await returnOnline();
+      expect(textsOf(bob.value)).toEqual(['old', 'a', 'b', 'c']);
+    },
+  );
 
   it('R38: runs once, although the host ran it and two tabs open together', async () => {
     const { sim, open, ann, bob, reconnect } = await office(hasServer);

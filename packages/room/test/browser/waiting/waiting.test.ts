@@ -70,3 +70,18 @@ it.each<['guest' | 'host', string, (tab: Page) => Promise<unknown>]>([
   await end(leaving);
   await expect.poll(listOn(staying), EVENTUALLY).toEqual(['bread', 'milk', ...UNLOAD_CALLS]);
 });
+
+it('R38g: a page that is alone saves the calls that it makes while it reloads', async () => {
+  const cluster = crypto.randomUUID();
+  const tab = await browser.openDevice();
+  const join = () => tab.evaluate((given) => page.join(given), cluster);
+  await join();
+  await tab.evaluate(() => page.add('bread'));
+  await tab.evaluate(() => page.callOnUnload());
+  await tab.reload();
+  await browser.untilLoaded(tab);
+  await join();
+  await expect
+    .poll(() => tab.evaluate(() => page.value()), EVENTUALLY)
+    .toEqual(['bread', ...UNLOAD_CALLS]);
+});

@@ -182,6 +182,7 @@ export class ReplicaDriver implements Environment {
     // A host has only sent its calls to itself so far. The second batch runs and proposes them.
     this.loop.runNow();
     this.replica.saveWaiting();
+    this.#savedCopies?.flush();
   }
 
   /** Closes the state, and deletes what this device has stored of it. */

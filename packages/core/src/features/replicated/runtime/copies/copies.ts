@@ -31,6 +31,8 @@ export interface Copies {
   save(saved: Saved, order?: HistoryOrder | null): Promise<void>;
   /** Saves the last copy again if the wall clock has been set since, which would mislead the next page. */
   correctSkew(skewMs: number): void;
+  /** Starts a queued write in this task, because the page may not run when the current one ends. */
+  flush(): void;
   /** Lets queued writes finish. */
   close(): void;
   /** Closes, and deletes every page's copy. @throws DoyenError `storage-failed` */
@@ -128,6 +130,17 @@ class DeviceCopies implements Copies {
     if (!last || Math.abs(skewMs - last.saved.skewMs) <= MAX_SKEW_ERROR_MS) return;
     this.#lastWrite = { ...last, saved: { ...last.saved, skewMs } };
     void this.#turns.request({ write: this.#lastWrite });
+  }
+
+  flush(): void {
+    const write = this.#turns.blocked?.write;
+    // The application's own store is promised one operation at a time.
+    if (!write || !this.#journal?.isRead || this.#device.isPermanent) return;
+    const given = { ...write, page: this.#node.instance, nextSequence: this.#nextSequence };
+    // Nobody needs the result. If the page runs again, the queued turn repeats the write on a new handle.
+    this.#journal.write(given, { isWhole: true }).catch(() => undefined);
+    // Otherwise the running turn could go on to compact with a cursor that this write has moved.
+    this.#closeJournal();
   }
 
   close(): void {

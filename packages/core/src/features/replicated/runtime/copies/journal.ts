@@ -75,9 +75,11 @@ export class CopiesJournal {
     this.isRead = true;
   }
 
-  async write({ page, saved, replaces: copies, nextSequence }: Write): Promise<void> {
+  /** @param isWhole - Rules out a patch, whose base an unfinished write may be about to replace. */
+  async write(write: Write, { isWhole = false } = {}): Promise<void> {
+    const { page, saved, replaces: copies, nextSequence } = write;
     const replaces = copies.map(versionOf);
-    for (let base = this.copies.get(page); ; base = undefined) {
+    for (let base = isWhole ? undefined : this.copies.get(page); ; base = undefined) {
       const stamp = { page, sequence: nextSequence(), savedAt: this.#device.clock.wallNow() };
       const copy = { ...stamp, saved };
       const entry: Entry = base

@@ -30,6 +30,7 @@ export class Turns<Work extends object> {
   readonly #handler: TurnHandler<Work>;
   #work: Work | null = null;
   #wait: Wait | null = null;
+  #isServing = false;
   #retryCount = 0;
   #cancelRetry: (() => void) | null = null;
 
@@ -46,6 +47,11 @@ export class Turns<Work extends object> {
     if (this.isFailing) return Promise.resolve();
     this.#wait ??= this.#startWait();
     return this.#wait.promise;
+  }
+
+  /** The work that is waiting for the current turn to end. */
+  get blocked(): Work | null {
+    return this.#isServing ? this.#work : null;
   }
 
   /** Starts an outage, during which nobody waits. */
@@ -98,6 +104,7 @@ export class Turns<Work extends object> {
   async #takeTurn(work: Work): Promise<boolean> {
     const wait = this.#wait;
     this.#work = this.#wait = null;
+    this.#isServing = true;
     const startedAt = this.#clock.now();
     try {
       await within(this.#clock, ABANDON_SECONDS, this.#handler.serve(work, wait?.end));
@@ -112,6 +119,7 @@ export class Turns<Work extends object> {
       if (!this.isClosed) this.#work = { ...work, ...(this.#work as Work | null) };
       return false;
     } finally {
+      this.#isServing = false;
       wait?.end();
     }
   }
