@@ -10,6 +10,15 @@ async function drop(code: number, reason?: string): Promise<void> {
   for (let tick = 0; tick < 600 && FakeSocket.last === socket; tick += 1) await run(100);
 }
 
+test('W5g: a server that is not running is named as soon as the first attempt fails', async () => {
+  const { faults } = await startScripted({ signaling: 'ws://127.0.0.1:8787/v1' });
+  FakeSocket.last.end(1006);
+  await run(0);
+  expect(faults()).toEqual([
+    'signaling-unreachable: Cannot reach ws://127.0.0.1:8787/v1; retrying.',
+  ]);
+});
+
 test('W5g: an unlock and a token renewal are silent, but an outage is reported', async () => {
   const { faults } = await startScripted({ signaling: 'wss://ada:pw@signal.example/v1?key=pw' });
   FakeSocket.last.admit();
