@@ -62,6 +62,22 @@ test('a reader follows the guides during the build, and continues on the built s
   await expect(page.getByRole('button', { name: 'Search' })).toBeVisible();
 });
 
+test('the plain pages and the built site link back to the demo', async ({
+  page,
+  demo: { origin, build },
+}) => {
+  const followLink = async () => {
+    await page.goto(`${origin}/docs/guide/coordinator.html`);
+    await page.getByRole('link', { name: 'Demo', exact: true }).click();
+    await expect(page).toHaveURL(`${origin}/`);
+    await expect(page.locator('body')).toBeEmpty();
+  };
+  await followLink();
+  build.emit('done');
+  await expect.poll(async () => (await fetch(`${origin}/docs/`)).status).toBe(200);
+  await followLink();
+});
+
 test('during the build, every guide is served, but no generated page or other file', async ({
   demo: { origin },
 }) => {

@@ -22,7 +22,8 @@ export function checkLinks(outDir, base) {
   for (const [page, html] of files) {
     for (const [, link] of html.matchAll(/<(?:a|img|link)\b[^>]*? (?:href|src)="([^"]*)"/g)) {
       const { origin, pathname, hash } = new URL(link, ORIGIN + page);
-      if (origin !== ORIGIN) continue;
+      // The demo, which is not part of the build, is one level above the site.
+      if (origin !== ORIGIN || link === `${base}../`) continue;
       const target = files.get(decodeURI(pathname).replace(/\/$/, '/index.html'));
       const id = decodeURIComponent(hash.slice(1));
       if (target === undefined || (id && !target.includes(` id="${id}"`)))

@@ -66,5 +66,5 @@ function navigation(groups) {
     );
     return `<strong>${text}</strong>${links.join('')}`;
   });
-  return `<nav aria-label="Guides">${sections.join('')}</nav>`;
+  return `<nav aria-label="Guides"><a href="/">Demo</a>${sections.join('')}</nav>`;
 }

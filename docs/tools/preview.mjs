@@ -13,7 +13,7 @@ const BUILD_LIMIT_MS = 600_000;
 export async function buildPreview(signal) {
   await promisify(execFile)(process.execPath, ['scripts/docs.mjs', '--build', '--outDir', outDir], {
     cwd: root,
-    env: { ...process.env, NODE_ENV: 'production', DOCS_BASE: BASE },
+    env: { ...process.env, NODE_ENV: 'production', DOCS_BASE: BASE, DOCS_IN_DEMO: '1' },
     timeout: BUILD_LIMIT_MS,
     signal,
   });
