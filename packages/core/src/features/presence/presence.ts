@@ -30,7 +30,7 @@ export interface Presence<Value> {
    * and less often to more than seven others (about thirty through a server), or above 1 KiB. Needs no `this`.
    *
    * An update that would make the value larger than 8 KiB of JSON is skipped. The node then emits one
-   * `invalid-value` fault, and no other until each skipped field has had an update that fits.
+   * `invalid-value` fault, and no other until each of its fields has had an update that fits.
    *
    * @throws TypeError if `changes` is not an object, or `DoyenError` `invalid-value` if it is not JSON. The
    * value then stays as it was.
@@ -92,7 +92,7 @@ class NodePresence extends EventTarget implements Feature {
   #members: readonly Member[] = [];
   #refreshedAt = -Infinity;
   #isRefreshScheduled = false;
-  /** The fields whose last update was too large. A cursor that moves during an oversized drag must not clear them. */
+  /** The fields of the reported update that have not fit since. A cursor that moves during an oversized drag must not clear them. */
   readonly #skippedFields = new Set<string>();
 
   constructor(node: FeatureHost, user: Promise<string>) {
@@ -150,10 +150,9 @@ class NodePresence extends EventTarget implements Feature {
       return value;
     } catch (error) {
       if (Object(error).code !== 'too-large') throw error;
-      const isReported = this.#skippedFields.size > 0;
+      if (this.#skippedFields.size > 0) return null;
       // Added first, because a listener may call update() again.
       for (const field of Object.keys(changes)) this.#skippedFields.add(field);
-      if (isReported) return null;
       const message = `presence.update() skipped a change to ${formatValue(Object.keys(changes).join(', '))}, which would make the presence larger than 8 KiB. Send less, such as a selection's bounds instead of its items.`;
       this.#node.fault('invalid-value', message, error);
       return null;
