@@ -188,6 +188,23 @@ describe.each([
     },
   );
 
+  it('R38f: is in the very first write of a page that unloads before it has connected', async () => {
+    const { sim, open, code, cutOff } = await office(hasServer);
+    sim.crash('ann');
+    const next = open('ann');
+    cutOff();
+    await sim.run(100);
+    const entries: string[] = [];
+    code.edit = (entry) => {
+      entries.push(entry);
+      return entry;
+    };
+    void errorOf(next.actions.add('last words'));
+    sim.freeze('ann');
+    await sim.run(0);
+    expect(entries[0]).toContain('last words');
+  });
+
   it('R38: runs once, although the host ran it and two tabs open together', async () => {
     const { sim, open, ann, bob, reconnect } = await office(hasServer);
     for (const from of sim.ids) if (from !== 'ann') sim.net.cut(from, 'ann', { oneWay: true });

@@ -34,21 +34,30 @@ export function hasStartedBetween(
  */
 export function fenced(journal: Journal, admit: () => Promise<void>): Journal {
   let isAdmitted = false;
+  let hasEntry = false;
+  let isCleared = false;
   return {
     async read() {
       const entries = await journal.read();
-      if (entries.includes(CLEARING_ENTRY)) isAdmitted = false;
+      hasEntry ||= entries.length > 0;
+      isCleared ||= entries.includes(CLEARING_ENTRY);
       return entries;
     },
     async append(entry) {
-      // A deletion fails only the handles that have returned an entry. Without this one, a page that froze
-      // just after it was admitted would create the journal again, with its whole copy.
-      const earlier = isAdmitted ? [] : await journal.append(NO_OP_ENTRY);
-      if (!isAdmitted) await admit();
-      isAdmitted = true;
+      let earlier: string[] = [];
+      if (!hasEntry || isCleared) {
+        // A deletion fails only the handles that have returned an entry. Without this one, a page that froze
+        // just after it was admitted would create the journal again, with its whole copy.
+        earlier = await journal.append(NO_OP_ENTRY);
+        await admit();
+        isAdmitted = hasEntry = true;
+        isCleared = false;
+      }
+      // A journal that is already in use is admitted afterward, because an unloading page gets only one write (R38f).
       const entries = await journal.append(entry);
       // The page that cleared the journal may have closed before it could delete it.
-      if (entries.includes(CLEARING_ENTRY)) await admit();
+      if (!isAdmitted || entries.includes(CLEARING_ENTRY)) await admit();
+      isAdmitted = true;
       return [...earlier, ...entries];
     },
     compact: (snapshot) => journal.compact(snapshot),
