@@ -72,9 +72,7 @@ async function deploy(program: (runtime: Runtime) => string, { onTestFinished }:
   writeFileSync(path.join(cwd, 'package.json'), JSON.stringify({ dependencies }));
   symlinkSync(path.join(root, 'node_modules'), path.join(cwd, 'node_modules'), 'junction');
   const signaling = createSignalingServer();
-  onTestFinished(() =>
-    signaling.close().then(() => rmSync(cwd, { recursive: true, maxRetries: 5 })),
-  );
+  onTestFinished(() => signaling.close().then(() => rmSync(cwd, { recursive: true })));
   const ports = await Promise.all(RUNTIMES.map(freePort));
   const shared = {
     ...process.env,
@@ -105,7 +103,13 @@ async function deploy(program: (runtime: Runtime) => string, { onTestFinished }:
       detached: true,
       stdio: ['ignore', 'pipe', 'ignore'],
     });
-    onTestFinished(superviseGroup(child));
+    const kill = superviseGroup(child);
+    const closed = once(child, 'close');
+    // The kill is asynchronous, and a voter that is still running would write to the folder that is deleted next.
+    onTestFinished(async () => {
+      kill();
+      await closed;
+    });
     replicas[runtime] = { child };
     createInterface(child.stdout).on('line', (line) => {
       const { type, at, ...status } = JSON.parse(line);
