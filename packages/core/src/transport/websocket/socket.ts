@@ -6,6 +6,7 @@ export interface SocketEvent {
   readonly data?: unknown;
   readonly code?: number;
   readonly reason?: string;
+  /** The cause of an `error` event. If its `code` is `ECONNREFUSED`, a killed replica is replaced sooner. */
   readonly error?: unknown;
 }
 
