@@ -1,5 +1,6 @@
 // Compares values by content. The order of an object's keys never matters.
 import { isArray, type Json, type JsonObject, WIDE_OBJECT_KEYS } from './json.ts';
+import { memoOf } from './memo.ts';
 
 /** Returns at the first difference, and does not visit the parts that both values share. */
 export function isEqual(a: Json | undefined, b: Json | undefined): boolean {
@@ -24,15 +25,15 @@ export function isEqual(a: Json | undefined, b: Json | undefined): boolean {
 export function digest(value: Json): number {
   if (!isContainer(value)) return hashText(typeof value === 'string' ? 1 : 2, String(value));
   // Without the cache, each edit of an item would hash all the data that is nested in it.
-  let state = DIGESTS.get(value);
-  if (state !== undefined) return state;
-  state = isArray(value) ? 3 : 4;
+  const memo = memoOf(value);
+  if (memo.digest !== undefined) return memo.digest;
+  let state = isArray(value) ? 3 : 4;
   if (isArray(value))
     for (let at = 0; at < value.length; at += 1) state = mix(state + at, digest(value[at] as Json));
   else
     for (const key of Object.keys(value))
       state = (state + hashText(digest(value[key] as Json), key)) | 0;
-  DIGESTS.set(value, state);
+  memo.digest = state;
   return state;
 }
 
@@ -60,7 +61,6 @@ function mix(state: number, word: number): number {
 }
 
 const KEYS = new WeakMap<object, readonly string[]>();
-const DIGESTS = new WeakMap<object, number>();
 
 export const isContainer = (value: Json | undefined): value is JsonObject | readonly Json[] =>
   typeof value === 'object' && value !== null;
