@@ -1,4 +1,5 @@
 import { isArray, isObject, type Json, type JsonObject, mapProperties } from './json.ts';
+import { freeze } from './memo.ts';
 
 /**
  * A change to a value. It has the value's shape, like a JSON Merge Patch (RFC 7386), so that changes
@@ -22,43 +23,64 @@ export type Changes = {
 /** `start` is an index in the original array. Splices are in order and do not overlap. */
 export type Splice = readonly [start: number, count: number, items: readonly Json[]];
 
+/** The objects that a series of patches has copied so far. They are not frozen yet. */
+export type Drafts = Set<JsonObject>;
+
 /**
  * Returns a patched value that shares its unchanged parts with `value`, which is not modified.
  *
  * @param patch - A {@link Patch}, which may come from an untrusted source.
+ * @param drafts - From {@link withDrafts}. These objects are modified instead of being copied again.
  * @throws TypeError if the patch is malformed, a path does not exist, or a range is out of bounds.
  */
-export function applyPatch(value: Json | undefined, patch: Json): Json {
+export function applyPatch(value: Json | undefined, patch: Json, drafts?: Drafts): Json {
   if (isArray(patch)) return operandOf(patch, 'set');
   if (!isObject(patch)) return patch;
-  if (isArray(value)) return Object.freeze(patchArray(value, patch));
-  if (isObject(value)) return Object.freeze(patchObject(value, patch));
+  if (isArray(value)) return freeze(patchArray(value, patch, drafts));
+  if (isObject(value)) return patchObject(value, patch, drafts);
   throw new TypeError('the patch changes an object or array that does not exist');
 }
 
-function patchObject(object: JsonObject, changes: JsonObject): JsonObject {
-  const copy: Record<string, Json> = mapProperties(object, (child) => child);
+/**
+ * Lets a series of patches copy each object only once, which matters if it has thousands of keys.
+ * Only the last result of the series is valid, and only once this function has returned.
+ */
+export function withDrafts(applySeries: (drafts: Drafts) => void): void {
+  const drafts: Drafts = new Set();
+  applySeries(drafts);
+  for (const draft of drafts) freeze(draft);
+}
+
+function patchObject(object: JsonObject, changes: JsonObject, drafts?: Drafts): JsonObject {
+  const isDraft = drafts?.has(object);
+  const copy: Record<string, Json> = isDraft ? object : mapProperties(object, (child) => child);
   for (const [key, change] of Object.entries(changes)) {
     if (key === '__proto__') throw invalidKey(key);
     const old = Object.hasOwn(object, key) ? object[key] : undefined;
     if (!isArray(change) || change[0] === 'set') {
-      copy[key] = applyPatch(old, change);
+      copy[key] = applyPatch(old, change, drafts);
       continue;
     }
     if (old === undefined) throw invalidKey(key);
     delete copy[key];
     if (change[0] !== 'delete') copy[key] = operandOf(change, 'append');
   }
+  if (!drafts) return freeze(copy);
+  drafts.add(copy);
   return copy;
 }
 
-function patchArray(array: readonly Json[], { splice = [], ...changes }: JsonObject): Json[] {
+function patchArray(
+  array: readonly Json[],
+  { splice = [], ...changes }: JsonObject,
+  drafts?: Drafts,
+): Json[] {
   const copy = applySplices(array, splice);
   for (const [key, change] of Object.entries(changes)) {
     // This rules out prototype pollution, sparse arrays and writes to `length`.
     const index = Number(key);
     if (!isBetween(index, 0, copy.length - 1)) throw invalidKey(key);
-    copy[index] = applyPatch(copy[index], change);
+    copy[index] = applyPatch(copy[index], change, drafts);
   }
   return copy;
 }
