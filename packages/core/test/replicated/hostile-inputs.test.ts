@@ -31,6 +31,13 @@ const NAIVE: Record<string, (draft: any, input: any[]) => unknown> = {
     const parent = draft.cards[one]?.[two];
     if (Object(parent) === parent) parent[three] = { isAdmin: true };
   },
+  editRow: (draft, [row, field, value]) =>
+    void Object.assign(draft.rows[row] ?? {}, { [field]: value }),
+  clearCell: (draft, [row, column]) => delete draft.rows[row]?.[column],
+  markCell(draft, [row, column, field]) {
+    const cell = draft.rows[row]?.[column];
+    if (Object(cell) === cell) cell[field] = 'x';
+  },
   play({ board }, [cell]) {
     board[cell] = 'x';
     return board.filter(Boolean).length;
@@ -58,6 +65,7 @@ const actions = {
     cards.hasOwnProperty('a'),
     cards.constructor === Object,
     board.slice().constructor === board.constructor,
+    board.concat.apply(board, [1]).length === 4,
     `${cards}` === '[object Object]',
     Object.values(cards).indexOf(cards.a) === 0,
     inspect([cards, board]) === inspect([INITIAL.cards, INITIAL.board]),
@@ -77,6 +85,7 @@ const BUILT_INS: object[] = [
   ...[Object, Array, Function].flatMap((each) => [each, each.prototype]),
   ...INHERITED.flatMap((key) => Reflect.get(Object.prototype, key) ?? []),
   Object.keys,
+  Array.prototype.slice,
   Function.prototype.call,
 ];
 const readBuiltIns = () =>
@@ -106,6 +115,11 @@ test.each([
   ['setPath', ['valueOf', '__proto__', 'call']],
   ['edit', ['constructor', 'name', 'x']],
   ['paint', ['constructor', 'isArray']],
+  ['editRow', ['slice', 'call', 'x']],
+  ['editRow', ['slice', '__proto__', null]],
+  ['clearCell', ['slice', 'name']],
+  ['markCell', ['slice', '__proto__', 'call']],
+  ['markCell', ['push', 'call', 'apply']],
   ['play', [1e9]],
   ['play', ['4294967294']],
   ['play', [50]],
@@ -127,7 +141,7 @@ test.each([
 
 test('R9a: actions and libraries can still use inherited methods and constructors', async () => {
   const { sim, guest } = await open();
-  expect(await drive(sim, guest.actions.inspect())).toEqual(Array(6).fill(true));
+  expect(await drive(sim, guest.actions.inspect())).toEqual(Array(7).fill(true));
   await drive(sim, guest.actions.buy(['constructor', 'ada']));
   expect(Object.entries(guest.value.sold)).toEqual([['constructor', 'ada']]);
 });
