@@ -40,6 +40,11 @@ export class Lanes {
     return this.#waiting.length > 0;
   }
 
+  /** @internal The bytes that a new message in this lane would wait behind. */
+  backlogOf(lane: Lane): number {
+    return this.#channel.bufferedBytes + (lane === 'data' ? this.#waitingBytes : 0);
+  }
+
   send(message: Uint8Array, lane: Lane): SendResult {
     if (message.length > MAX_WHOLE_BYTES) return 'dropped';
     return lane === 'control' ? this.#sendControl(message) : this.#sendData(message);
