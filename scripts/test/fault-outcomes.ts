@@ -101,6 +101,10 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'core/test/replicated/named-users.test.ts',
     'D30: a page with signaling reports a server that does not trust it, until that is corrected',
   ),
+  'copy-too-large': recovers(
+    'core/test/replicated/server-load.test.ts',
+    'D23a: a copy that is too large is reported on both sides, and its calls are replayed',
+  ),
   'outdated-version': recovers(
     'core/test/replicated/versions.test.ts',
     'R14: a rolled-back deploy leaves the state intact for the next one',

@@ -2,10 +2,12 @@ import { expect, test } from 'vitest';
 import { seeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { Attacker, type Source } from '../../../../test-support/fuzz/attacker.ts';
 import { Dice } from '../../../../test-support/fuzz/dice.ts';
+import { costlyCall, packedCall, partsOf } from '../../../../test-support/fuzz/transfers.ts';
 import { SERVER_ID } from '../../src/base/member.ts';
 import { numberOf } from '../../src/features/replicated/protocol/ballot.ts';
-import type { Message } from '../../src/features/replicated/protocol/messages.ts';
-import { namedRoom } from '../replicated/named-room.ts';
+import { type Message, TRANSFER_KINDS } from '../../src/features/replicated/protocol/messages.ts';
+import { meterJson } from '../replicated/json-meter.ts';
+import { namedRoom, usedRoom } from '../replicated/named-room.ts';
 import { drive } from '../replicated/room.ts';
 import { codesOf, range } from '../replicated/story.ts';
 import { Wiretap } from '../replicated/wiretap.ts';
@@ -140,5 +142,36 @@ test.each(seeds(2))(
     expect(committed).toContain('bob: forged');
     expect([pages[0]?.value, pages.flatMap(({ undone }) => undone)]).toEqual([committed, []]);
     expect(TYPES.filter((type) => !bob.heard.has(type))).toEqual([]);
+  },
+);
+
+test.each(seeds(2))(
+  'D33: the server parses no more than has arrived, and a bounded amount at a time (seed %i)',
+  async (seed) => {
+    const dice = new Dice(seed);
+    const { sim, server, ada } = await usedRoom({ seed });
+    const tap = new Wiretap(sim);
+    const meter = meterJson();
+    const [KiB, MiB] = [1024, 1024 * 1024];
+    for (const round of range(12)) {
+      const bytes = dice.pick([4 * KiB, 60 * KiB, 300 * KiB, MiB, 7 * MiB, 15 * MiB]);
+      const header = { kind: dice.pick([...TRANSFER_KINDS]), id: 2 * round + 1 };
+      const packets = dice.pick([
+        () => [costlyCall('list', bytes)],
+        () => partsOf('list', header, costlyCall('list', bytes)),
+        () => packedCall('list', { ...header, bytes }),
+      ])();
+      // A changed digit makes a part lie about its transfer, its position or its length.
+      if (dice.once(3)) dice.pick(packets)[dice.pick(range(100))] = '1'.charCodeAt(0);
+      meter.parsed = 0;
+      for (const packet of packets) tap.inject('bob', SERVER_ID, packet);
+      await ada.add(`${round}`);
+      const sentBytes = packets.reduce((sum, { length }) => sum + length, 0);
+      // The rest is Ada's call, and the acknowledgments that the pages parse.
+      expect(meter.parsed, `round ${round}`).toBeLessThan(sentBytes + 64 * KiB);
+      expect(meter.longestParsed, `round ${round}`).toBeLessThan(3.1 * MiB);
+    }
+    expect(server.value).toHaveLength(13);
+    expect(sim.ids.flatMap((id) => codesOf(sim, id, 'fault'))).toEqual([]);
   },
 );

@@ -53,6 +53,7 @@ export function namedRoom(options: NamedRoomOptions = {}) {
           list.push(entry);
         },
         addLater: (_, item: string, call: ActionContext) => call.after(500, 'add', item),
+        read: (_, { bytes = 0 }: { bytes?: number; padding?: string }) => 'x'.repeat(bytes),
         online: (_, __: undefined, call: ActionContext) => call.online,
       },
     });
@@ -74,7 +75,7 @@ export function namedRoom(options: NamedRoomOptions = {}) {
     };
   }
 
-  return { sim, open, backUp, diskMs, executed };
+  return { sim, open, backUp, disks, diskMs, executed };
 }
 
 /** A {@link namedRoom} with its server and three pages, in which Ada has added `first`. */

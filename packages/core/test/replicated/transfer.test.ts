@@ -133,6 +133,8 @@ describe('frames', () => {
 describe('R18: unfinished downloads', () => {
   function receiver() {
     const peer: TransferPeer = new TransferPeer({ now: () => 0 } as Environment, {
+      acceptsPacking: true,
+      admitUpload: () => true,
       sendFrame: () => undefined,
       onProgress: () => undefined,
       allDownloads: () => [...peer.downloads.values()],

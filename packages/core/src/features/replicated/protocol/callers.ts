@@ -138,5 +138,5 @@ const INDEXES = new WeakMap<RetiredGroup, ReadonlyMap<string, RetiredCaller>>();
 const RECORD_TIME_MS = 1000;
 const GROUP_SIZE = 128;
 export const MAX_CALLER_RECORDS = 384;
-const MAX_RETIRED_GROUPS = 64;
+export const MAX_RETIRED_GROUPS = 64;
 const MAX_CALLER_TABLE_BYTES = 4 * 1024 * 1024;

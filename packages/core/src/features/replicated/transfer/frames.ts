@@ -48,7 +48,8 @@ export function encodeFrame(state: string, header: Header, bytes?: Uint8Array): 
 export function decodeFrame(data: Uint8Array): readonly [state: string, frame: Frame] | null {
   const end = data.subarray(0, HEADER_BYTES).indexOf(LINE_FEED);
   if (end < 0) return null;
-  const [state, header] = v.parse(frameSchema, JSON.parse(decodeUtf8(data.subarray(0, end))));
+  const json: unknown = JSON.parse(decodeUtf8(data.subarray(0, end)));
+  const [state, header] = v.parse(frameSchema, json, { abortEarly: true });
   return [state, { ...(header as Header), bytes: data.slice(end + 1) }];
 }
 

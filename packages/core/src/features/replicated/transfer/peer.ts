@@ -15,17 +15,28 @@ import {
 import { pack, unpack } from './packing.ts';
 import { Upload } from './upload.ts';
 
-interface Outgoing {
+/** A message that is encoded only when its turn comes. */
+interface LargeMessage {
   readonly ballot: Ballot;
-  readonly message: Uint8Array;
+  readonly bytes: number;
+  encode(): Uint8Array;
+}
+
+interface Outgoing extends LargeMessage {
+  /** `null` while it waits for its turn. */
+  encoded: Uint8Array | null;
   /** An input that this message repeats. It can refer to that once it has arrived. */
-  readonly awaited: Outgoing | undefined;
+  awaited?: Outgoing;
   /** `null` until it starts. */
   upload: Upload | null;
   readonly onEnd: (() => void)[];
 }
 
 export interface PeerListener {
+  /** False for a room's server, which parses only the bytes that have really arrived (D33). */
+  readonly acceptsPacking: boolean;
+  /** Returns whether a message of this size may be encoded now, and if so counts it. */
+  admitUpload(bytes: number): boolean;
   sendFrame(header: Header, bytes?: Uint8Array): void;
   /** @param incoming - `null` for an upload. */
   onProgress(incoming: TransferKind | null): void;
@@ -60,13 +71,25 @@ export class TransferPeer {
     this.#listener = listener;
   }
 
+  /** The size of the encoded messages that are held for this member. */
+  get uploadBytes(): number {
+    let bytes = 0;
+    for (const { encoded } of this.#outgoing.values()) bytes += encoded?.length ?? 0;
+    return bytes;
+  }
+
   isSending(kind: TransferKind): boolean {
     return this.#outgoing.has(kind);
   }
 
   /** If a message of this kind is under way, the new one is lost, and its sender waits for the old one. */
-  send(kind: TransferKind, ballot: Ballot, message: Uint8Array, onEnd?: () => void): Transfer {
-    const outgoing = this.#outgoing.get(kind) ?? this.#prepare(kind, ballot, message);
+  send(kind: TransferKind, message: LargeMessage, onEnd?: () => void): Transfer {
+    const outgoing: Outgoing = this.#outgoing.get(kind) ?? {
+      ...message,
+      encoded: null,
+      upload: null,
+      onEnd: [],
+    };
     this.#outgoing.set(kind, outgoing);
     if (onEnd) outgoing.onEnd.push(onEnd);
     this.poll();
@@ -93,16 +116,20 @@ export class TransferPeer {
       if (env.now() >= movedAt + ABANDON_MS) this.downloads.delete(kind);
     if (env.now() >= this.#movedAt + SOURCE_MS) this.#sources = [];
     for (const [kind, each] of this.#outgoing) {
+      // The later messages wait too, or a step could overtake the input that it should refer to.
+      if (!each.encoded && !this.#listener.admitUpload(each.bytes)) break;
+      each.encoded ??= this.#encode(kind, each);
       if (!each.upload && each.awaited && each.awaited === this.#outgoing.get('input')) continue;
-      each.upload ??= this.#start(kind, each.message);
+      each.upload ??= this.#start(kind, each.encoded);
       each.upload.poll(this.#listener.sendFrame);
     }
   }
 
-  #prepare(kind: TransferKind, ballot: Ballot, message: Uint8Array): Outgoing {
+  #encode(kind: TransferKind, outgoing: Outgoing): Uint8Array {
+    const encoded = outgoing.encode();
     const input = kind === 'accept' ? this.#outgoing.get('input') : undefined;
-    const awaited = input && repeats(message, input.message) ? input : undefined;
-    return { ballot, message, awaited, upload: null, onEnd: [] };
+    if (input?.encoded && repeats(encoded, input.encoded)) outgoing.awaited = input;
+    return encoded;
   }
 
   #end(kind: TransferKind): void {
@@ -118,8 +145,9 @@ export class TransferPeer {
 
   #start(kind: TransferKind, message: Uint8Array): Upload {
     const id = ++this.#env.counters.transfer;
-    const packed = pack(message, this.#sources.map(bytesOf));
-    const header = { kind, id, ...(packed && { sources: this.#sources.map(keyOf) }) };
+    const sources = this.#listener.acceptsPacking ? this.#sources : [];
+    const packed = pack(message, sources.map(bytesOf));
+    const header = { kind, id, ...(packed && { sources: sources.map(keyOf) }) };
     const upload = new Upload(this.#env, header, packed ?? message);
     // A series of large steps would otherwise have to measure the link again for each one.
     if (this.#env.now() < this.#last.movedAt + WARM_MS) upload.window = this.#last.window;
@@ -130,7 +158,7 @@ export class TransferPeer {
     const { kind, id, problem } = acknowledgment;
     const outgoing = this.#outgoing.get(kind);
     const upload = outgoing?.upload;
-    if (!outgoing || upload?.id !== id) return;
+    if (!outgoing?.encoded || upload?.id !== id) return;
     if (problem === 'source') {
       this.#sources = [];
       outgoing.upload = null;
@@ -142,7 +170,7 @@ export class TransferPeer {
     if (!upload.isDone) return;
     this.#end(kind);
     this.#last = { movedAt: upload.movedAt, window: upload.window };
-    this.#remember(kind, { key: id, bytes: outgoing.message });
+    this.#remember(kind, { key: id, bytes: outgoing.encoded });
   }
 
   #onPart(part: Part, bytes: Uint8Array): Uint8Array | undefined {

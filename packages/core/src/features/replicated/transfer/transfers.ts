@@ -7,11 +7,13 @@ import {
   type TransferKind,
 } from '../protocol/messages.ts';
 import { QUIET_MS } from '../protocol/retry.ts';
-import { encodeFrame, type Frame } from './frames.ts';
+import { sizeOf } from '../value/json.ts';
+import { encodeFrame, type Frame, MAX_TRANSFER_BYTES } from './frames.ts';
 import { type Download, TransferPeer } from './peer.ts';
 
 export interface TransfersOptions {
   isLarge(bytes: number): boolean;
+  encode(message: Message): Uint8Array;
   sendPacket(to: string, data: Uint8Array): void;
   /** @param incoming - `null` for an upload. */
   onProgress(peer: string, incoming: TransferKind | null): void;
@@ -29,6 +31,8 @@ export class Transfers {
   readonly #peers = new Map<string, TransferPeer>();
   /** The ballot of the last message that had one. */
   #ballot: Ballot | undefined;
+  /** The size of the large messages that have been encoded since the last poll began. */
+  #encodedBytes = 0;
 
   constructor(env: Environment, options: TransfersOptions) {
     this.#env = env;
@@ -49,15 +53,17 @@ export class Transfers {
   }
 
   /** Implements `Environment.send()`, except that `onEnd` can be called from any method of this class. */
-  send(to: string, message: Message, data: Uint8Array, onEnd?: () => void): Transfer | null {
+  send(to: string, message: Message, onEnd?: () => void): Transfer | null {
+    const encode = () => this.#options.encode(message);
     if (!isGreeting(message)) {
       this.#cancelBefore(message.ballot);
       const kind = TRANSFER_KINDS.find((each) => each === message.type);
+      const bytes = kind ? sizeOf([this.#env.name, message]) : 0;
       // A small message must not overtake a large one of its kind.
-      if (kind && (this.#options.isLarge(data.length) || this.#peers.get(to)?.isSending(kind)))
-        return this.#peerOf(to).send(kind, message.ballot, data, onEnd);
+      if (kind && (this.#options.isLarge(bytes) || this.#peers.get(to)?.isSending(kind)))
+        return this.#peerOf(to).send(kind, { ballot: message.ballot, bytes, encode }, onEnd);
     }
-    this.#options.sendPacket(to, data);
+    this.#options.sendPacket(to, encode());
     return null;
   }
 
@@ -67,6 +73,7 @@ export class Transfers {
   }
 
   poll(): void {
+    this.#encodedBytes = 0;
     for (const [instance, peer] of this.#peers) {
       if (this.#env.members.some((member) => member.instance === instance)) peer.poll();
       else {
@@ -86,6 +93,22 @@ export class Transfers {
     for (const peer of this.#peers.values()) peer.cancel(ballot);
   }
 
+  /**
+   * A few bytes can ask for a snapshot, and each recipient needs its own encoding. Without these
+   * limits, a crowd of newcomers would take seconds in one task, and gigabytes of memory (R33a).
+   */
+  #admitUpload(bytes: number): boolean {
+    if (this.#encodedBytes >= ENCODED_BYTES_PER_POLL) {
+      this.#env.wakeAt(this.#env.now());
+      return false;
+    }
+    let heldBytes = 0;
+    for (const peer of this.#peers.values()) heldBytes += peer.uploadBytes;
+    if (heldBytes + bytes > MAX_UPLOAD_BYTES) return false;
+    this.#encodedBytes += bytes;
+    return true;
+  }
+
   #peerOf(instance: string): TransferPeer {
     const env = this.#env;
     const peer =
@@ -93,6 +116,8 @@ export class Transfers {
       new TransferPeer(env, {
         sendFrame: (header, bytes) =>
           this.#options.sendPacket(instance, encodeFrame(env.name, header, bytes)),
+        acceptsPacking: !env.isServer(instance),
+        admitUpload: (bytes) => this.#admitUpload(bytes),
         allDownloads: () =>
           [...this.#peers.values()].flatMap(({ downloads }) => [...downloads.values()]),
         onProgress: (incoming) => this.#options.onProgress(instance, incoming),
@@ -101,3 +126,6 @@ export class Transfers {
     return peer;
   }
 }
+
+const ENCODED_BYTES_PER_POLL = 1024 * 1024;
+const MAX_UPLOAD_BYTES = 4 * MAX_TRANSFER_BYTES;

@@ -19,6 +19,8 @@ export class Upload {
   readonly #probe: Retry;
   #round = 0;
   #sent = 0;
+  /** Unlike `#sent`, this does not go back after a loss. */
+  #furthestSent = 0;
   #received = 0;
   /** Measured with an empty first part, which none of this transfer's bytes can delay. */
   #roundTripMs: number | undefined;
@@ -44,7 +46,8 @@ export class Upload {
   }
 
   onAcknowledged({ round, received, problem }: Acknowledgment): void {
-    if (received > this.#bytes.length) return;
+    // Otherwise a member could have one snapshot after another encoded without downloading any.
+    if (received > this.#furthestSent) return;
     this.#roundTripMs ??= Math.min(this.#env.now() - this.movedAt, LONGEST_ROUND_TRIP_MS);
     if (received > this.#received) this.#advance(received);
     if (problem !== 'gap' || round !== this.#round) return;
@@ -65,6 +68,7 @@ export class Upload {
       send(next(), this.#bytes.subarray(this.#sent, end));
       this.#inFlight.push({ end, sentAt: this.#env.now(), receivedThen: this.#received });
       this.#sent = end;
+      this.#furthestSent = Math.max(this.#furthestSent, end);
     }
   }
 

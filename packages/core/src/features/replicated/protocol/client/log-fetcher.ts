@@ -24,8 +24,9 @@ export class LogFetcher {
 
   poll({ ballot, log }: Snapshot, replicas: readonly string[]): void {
     const number = missingChunkOf(log);
-    if (number === undefined) return;
     const env = this.#env;
+    // A server that has adopted a copy without its log takes no chunks, because they could be forged.
+    if (number === undefined || env.isServer(env.self)) return;
     const key = `${number}/${ballot}`;
     if (this.#request?.key !== key) this.#request = { key, retry: new Retry(env), attempts: 0 };
     const request = this.#request;

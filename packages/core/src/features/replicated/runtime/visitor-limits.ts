@@ -1,0 +1,38 @@
+// The most that a room's server parses for a visitor (D33). Parsing cannot be interrupted, and other
+// rooms share the process, so each limit is checked first, and is just above what an honest page sends.
+import { MAX_WINDOW_BYTES, type TransferKind } from '../protocol/messages.ts';
+import { MAX_COPY_BYTES } from '../protocol/modes/adoption.ts';
+import { MAX_ACTION_BYTES } from '../protocol/snapshot.ts';
+import type { Part } from '../transfer/frames.ts';
+
+/** @throws RangeError if a page would have sent this packet in parts. */
+export function checkVisitorPacket(data: Uint8Array): void {
+  if (data.length > MAX_VISITOR_PACKET_BYTES)
+    throw new RangeError(`a packet is too large: the limit is ${MAX_VISITOR_PACKET_BYTES} bytes`);
+}
+
+/**
+ * @param isUsed - Whether a call has succeeded in the room, which then adopts no copy.
+ * @throws RangeError if no page would send its server the transfer that this part belongs to.
+ */
+export function checkVisitorPart({ kind, total, sources }: Part, isUsed: boolean): void {
+  // Sixteen bytes of a packed message can stand for a megabyte.
+  if (sources) throw new RangeError('a transfer to the server is packed');
+  const limit = (MAX_VISITOR_TRANSFER_BYTES[kind] ?? 0) + ENVELOPE_BYTES;
+  if (total > limit)
+    throw new RangeError(`a transfer of "${kind}" is too large: the limit is ${limit} bytes`);
+  if (kind === 'fetched' && isUsed) throw new RangeError('a used room takes no copy');
+}
+
+/** The largest honest packet is a promise that lists the voters of a very large room. */
+const MAX_VISITOR_PACKET_BYTES = 256 * 1024;
+/** A window ends with the call that overflows it. In a replay, that call can also carry an error. */
+const LARGEST_CALLS_BYTES = MAX_WINDOW_BYTES + MAX_ACTION_BYTES;
+const LARGEST_REPLAY_BYTES = LARGEST_CALLS_BYTES + MAX_ACTION_BYTES;
+const MAX_VISITOR_TRANSFER_BYTES: Partial<Record<TransferKind, number>> = {
+  calls: LARGEST_CALLS_BYTES,
+  replay: LARGEST_REPLAY_BYTES,
+  fetched: MAX_COPY_BYTES,
+};
+/** Leaves room for names, callers and the rest of the message. */
+const ENVELOPE_BYTES = 64 * 1024;
