@@ -18,11 +18,21 @@ export interface Claim {
  */
 export type ClaimRoom = (onLost: () => void) => Promise<Claim | null>;
 
+/** Runs a storage operation, for example with a deadline. */
+export type Wrapper = <T>(operation: () => Promise<T>) => Promise<T>;
+
+/** Returns a claim whose every operation runs inside `around`. */
+export function wrapClaim(claim: Claim, around: Wrapper): Claim {
+  return {
+    store: wrapStore(claim.store, around),
+    verify: () => around(() => claim.verify()),
+    erase: () => around(() => claim.erase()),
+    release: () => around(() => claim.release()),
+  };
+}
+
 /** Returns a store whose every operation runs inside `around`. */
-export function wrapStore(
-  store: Required<Store>,
-  around: <T>(operation: () => Promise<T>) => Promise<T>,
-): Required<Store> {
+export function wrapStore(store: Required<Store>, around: Wrapper): Required<Store> {
   return {
     read: (key) => around(() => store.read(key)),
     write: (key, next, previous) => around(() => store.write(key, next, previous)),

@@ -51,7 +51,8 @@ export interface BaseServerOptions<State, A extends Actions<State>>
   readonly origins?: Origins;
   /**
    * Called when `authorize`, `onChange` or the storage fails, and with a room's other faults: up to five
-   * different ones of each code in a minute.
+   * different ones of each code in a minute. The code `violation` means that a visitor's message was
+   * malformed or too large, and has been dropped.
    * @defaultValue console.error
    */
   readonly onError?: (error: unknown) => void;

@@ -5,6 +5,13 @@ const requests = [];
 const changes = [];
 let changeMode = 'working';
 let skewMs = 0;
+let longestParsed = 0;
+
+const { parse } = JSON;
+JSON.parse = (text, reviver) => {
+  longestParsed = Math.max(longestParsed, String(text).length);
+  return parse(text, reviver);
+};
 
 const { setTimeout: set, clearTimeout: clear } = globalThis;
 const { now } = Date;
@@ -66,6 +73,7 @@ export const probes = {
     const time = now();
     Date.now = () => time;
   },
+  longestParsed: () => longestParsed,
   errors: () => errors,
   requests: () => requests,
   changes: () => changes,
