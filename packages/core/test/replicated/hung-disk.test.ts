@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Journal } from '../../src/base/journal.ts';
+import { JournalDeadline } from '../../src/features/replicated/runtime/journal-deadline.ts';
 import type { Simulation } from '../../src/testing/index.ts';
 import { drive, listOn, room, simulateMode } from './room.ts';
 import { codesOf } from './story.ts';
@@ -116,3 +117,14 @@ it.each(['read', 'append'] as const)(
       expect(await drive(sim, listOn(sim, 'n1').actions.add('x'))).toBe(count);
   },
 );
+
+it('R20c: the limit doubles up to 60 s, and returns to 5 s after a quiet minute', async () => {
+  const sim = simulateMode('devices', { nodes: 1 });
+  const deadline = new JournalDeadline(sim.node('n1').engine.host);
+  for (const seconds of [5, 10, 20, 40, 60, 60]) {
+    const hung = deadline.watch(new Promise(() => undefined));
+    await expect(drive(sim, hung, 61_000)).rejects.toThrow(`within ${seconds} s`);
+  }
+  await sim.run(61_000);
+  expect(deadline.timeoutMs).toBe(5000);
+});

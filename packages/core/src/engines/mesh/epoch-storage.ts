@@ -35,7 +35,7 @@ export class EpochStorage {
   }
 
   async #read(): Promise<void> {
-    const epoch = decode(await this.#record.read(this.#onOutage));
+    const epoch = decodeEpoch(await this.#record.read(this.#onOutage));
     this.#driver.input((machine) => {
       if (epoch > 0 && machine.checkEpoch(epoch, 'this node does not start above it'))
         this.#stored = epoch;
@@ -60,7 +60,8 @@ export class EpochStorage {
   };
 }
 
-function decode(bytes: Uint8Array | null): number {
+/** @throws DoyenError `storage-corrupt`. */
+export function decodeEpoch(bytes: Uint8Array | null): number {
   if (!bytes) return 0;
   const text = new TextDecoder().decode(bytes);
   if (/^\d+$/.test(text) && Number.isSafeInteger(Number(text))) return Number(text);

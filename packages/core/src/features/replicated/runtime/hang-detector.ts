@@ -1,17 +1,16 @@
 import type { Clock } from '../../../base/clock.ts';
-import { within } from './copies/turns.ts';
+import { JournalDeadline } from './journal-deadline.ts';
 
 /** Turns a journal that hangs into one that fails, and finds out when it answers again (R20c). */
 export class HangDetector {
   readonly #clock: Clock;
+  readonly #deadline: JournalDeadline;
   /** Set from a timeout until that operation, or a later probe, has settled. */
   #hang: { readonly since: number; probeAt: number } | null = null;
-  #timeoutSeconds = TIMEOUT_SECONDS;
-  /** When the last hang ended. */
-  #recoveredAt = -Infinity;
 
   constructor(clock: Clock) {
     this.#clock = clock;
+    this.#deadline = new JournalDeadline(clock);
   }
 
   /** Whether storage has yet to answer. Another operation would only block its caller again. */
@@ -22,18 +21,15 @@ export class HangDetector {
   /** Settles like `operation`, or rejects if that takes too long. */
   async watch<T>(operation: Promise<T>): Promise<T> {
     const since = this.#clock.now();
-    if (since > this.#recoveredAt + PATIENT_MS) this.#timeoutSeconds = TIMEOUT_SECONDS;
     let isSettled = false;
     const tracked = operation.finally(() => {
       isSettled = true;
     });
     try {
-      return await within(this.#clock, this.#timeoutSeconds, tracked);
+      return await this.#deadline.watch(tracked);
     } finally {
       if (!isSettled) {
-        // With a fixed timeout, storage that is merely slow would never get to finish anything.
-        this.#timeoutSeconds *= 2;
-        this.#hang = { since, probeAt: since + 1000 * this.#timeoutSeconds };
+        this.#hang = { since, probeAt: since + this.#deadline.timeoutMs };
         operation.then(this.#onAnswer, this.#onAnswer);
       }
     }
@@ -52,10 +48,5 @@ export class HangDetector {
 
   readonly #onAnswer = (): void => {
     this.#hang = null;
-    this.#recoveredAt = this.#clock.now();
   };
 }
-
-const TIMEOUT_SECONDS = 5;
-/** How long after a hang the timeout stays doubled. */
-const PATIENT_MS = 60_000;

@@ -1,11 +1,14 @@
 /** Counts the entries that follow a journal's last checkpoint, to decide when to write the next. */
 export class JournalTail {
-  readonly #checkpointLength: number;
+  #checkpointLength = 0;
   #length = 0;
   #entryCount = 0;
 
-  constructor(checkpointLength = 0) {
+  /** Starts counting again, after a checkpoint of this length or in an empty journal. */
+  restart(checkpointLength = 0): void {
     this.#checkpointLength = checkpointLength;
+    this.#length = 0;
+    this.#entryCount = 0;
   }
 
   add(entry: string): void {

@@ -134,7 +134,11 @@ export class Turns<Work extends object> {
 }
 
 /** Rejects if `promise` takes too long. */
-export function within<T>(clock: Clock, seconds: number, promise: Promise<T>): Promise<T> {
+export function within<T>(
+  clock: Pick<Clock, 'timer'>,
+  seconds: number,
+  promise: Promise<T>,
+): Promise<T> {
   return new Promise((resolve, reject) => {
     const cancel = afterSeconds(clock, seconds, () => reject(timeoutAfter(seconds)));
     promise.finally(cancel).then(resolve, reject);
@@ -142,7 +146,11 @@ export function within<T>(clock: Clock, seconds: number, promise: Promise<T>): P
 }
 
 /** Counts ticks, so that storage is not blamed for time during which this page was frozen. */
-function afterSeconds(clock: Clock, seconds: number, callback: () => void): () => void {
+function afterSeconds(
+  clock: Pick<Clock, 'timer'>,
+  seconds: number,
+  callback: () => void,
+): () => void {
   let remaining = seconds;
   const tick = () => {
     remaining -= 1;
