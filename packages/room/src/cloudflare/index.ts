@@ -5,6 +5,11 @@
  */
 export type { AuthorizeRequest, Permission } from '@doyen/core/internal';
 export { roomIdOf } from '@doyen/core/internal';
-export type { BaseServerOptions, RoomChange, RoomRequest } from '../server/types.ts';
+export type {
+  BaseServerOptions,
+  RoomChange,
+  RoomErrorContext,
+  RoomRequest,
+} from '../server/types.ts';
 export { deleteRoom, durableRoom, handleRoom, removeMembers } from './durable-room.ts';
 export type { DurableRoom, DurableRoomOptions, RoomNamespace } from './types.ts';

@@ -1,4 +1,5 @@
 import {
+  formatValue,
   isLoopback,
   isOriginAllowed,
   type Origins,
@@ -29,6 +30,17 @@ export function screen(room: string, { host, address, headers }: Arrival, origin
   const isExempt = !origins && isLocal && isLoopback(origin ?? '');
   return { client, isOriginAllowed: isExempt || isOriginAllowed({ origin, host }, origins) };
 }
+
+/** Tells the operator why a page was refused. Usually, a proxy or a missing option is the cause. */
+export function originError({ host, headers }: Arrival, origins?: Origins) {
+  const reason = origins
+    ? 'which is not listed. If the page is yours, add its origin to the origins option.'
+    : `because the request's Host header is ${formatValue(host)}. If the page is yours, add its origin to the origins option, or make your proxy pass on that header with its port (in nginx: proxy_set_header Host $http_host).`;
+  const message = `Refused a page from ${formatValue(headers.get('origin'))}, ${reason}`;
+  return Object.assign(new Error(message), { code: REFUSED_ORIGIN });
+}
+
+export const REFUSED_ORIGIN = 'refused-origin';
 
 /** Returns `undefined` for a private room, because anyone can give one any name. */
 export function publicNameOf(room: string, cluster: string): string | undefined {

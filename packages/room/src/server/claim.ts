@@ -1,4 +1,4 @@
-import { formatDuration, TIMED_OUT, within } from '@doyen/core/internal';
+import type { JournalDeadline } from '@doyen/core/internal';
 import type { Store } from '@doyen/core/store';
 
 /** The exclusive use of one room's storage. Once it is lost, no write succeeds. */
@@ -11,23 +11,31 @@ export interface Claim {
   release(): Promise<void>;
 }
 
-/**
- * Claims one room. Resolves to `null` if another instance has it.
- *
- * @param onLost - Called if the claim has been lost before its release, or may have been.
- */
-export type ClaimRoom = (onLost: () => void) => Promise<Claim | null>;
+export interface ClaimRequest {
+  /** The room's name, even if it has a `secret`. It is `undefined` in a claim that only erases. */
+  readonly cluster: string | undefined;
+  /** How long the caller now waits for a journal. Storage can abandon an operation after that. */
+  readonly deadline: { readonly timeoutMs: number };
+  /** Called if the claim has been lost before its release, or may have been. */
+  readonly onLost: () => void;
+}
+
+/** Claims one room. Resolves to `null` if another instance has it. */
+export type ClaimRoom = (request: ClaimRequest) => Promise<Claim | null>;
 
 /** Runs a storage operation, for example with a deadline. */
 export type Wrapper = <T>(operation: () => Promise<T>) => Promise<T>;
 
-/** Returns a claim whose every operation runs inside `around`. */
-export function wrapClaim(claim: Claim, around: Wrapper): Claim {
+/**
+ * Returns a claim whose operations wait for their turn in `queue`, and whose store has a deadline. A
+ * server whose storage hung would keep answering heartbeats, so its visitors would wait forever.
+ */
+export function limitClaim(claim: Claim, queue: Wrapper, deadline: JournalDeadline): Claim {
   return {
-    store: wrapStore(claim.store, around),
-    verify: () => around(() => claim.verify()),
-    erase: () => around(() => claim.erase()),
-    release: () => around(() => claim.release()),
+    store: wrapStore(claim.store, (operation) => queue(() => deadline.watch(operation()))),
+    verify: () => queue(() => claim.verify()),
+    erase: () => queue(() => claim.erase()),
+    release: () => queue(() => claim.release()),
   };
 }
 
@@ -48,12 +56,3 @@ export function wrapStore(store: Required<Store>, around: Wrapper): Required<Sto
     },
   };
 }
-
-/** A server whose storage hung would keep answering heartbeats, so its visitors would wait forever. */
-export async function withDeadline<T>(operation: () => Promise<T>): Promise<T> {
-  const result = await within(STORAGE_MS, operation());
-  if (result !== TIMED_OUT) return result;
-  throw new Error(`The rooms' storage did not answer within ${formatDuration(STORAGE_MS)}.`);
-}
-
-export const STORAGE_MS = 5000;

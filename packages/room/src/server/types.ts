@@ -15,6 +15,14 @@ export interface RoomChange<State> extends Pick<RoomRequest, 'room' | 'cluster'>
   readonly value: Immutable<State>;
 }
 
+/** Says which room an error belongs to. Both fields are `undefined` if it is not one room's. */
+export interface RoomErrorContext {
+  /** The room's id, as `authorize` receives it. */
+  readonly room: string | undefined;
+  /** The room's name. It is also `undefined` for a room with a `secret`. */
+  readonly cluster: string | undefined;
+}
+
 /** The options of a room's server on any platform. Those that describe the state must match the pages' `joinRoom()`. */
 export interface BaseServerOptions<State, A extends Actions<State>>
   extends Omit<ReplicatedOptions<State, A>, 'user' | 'persist'> {
@@ -53,9 +61,10 @@ export interface BaseServerOptions<State, A extends Actions<State>>
    * Called when `authorize`, `onChange` or the storage fails, and with a room's other faults: up to five
    * different ones of each code in a minute. The code `violation` means that a visitor's message was
    * malformed or too large, and has been dropped.
-   * @defaultValue console.error
+   * An error that an action throws goes only to its caller.
+   * @defaultValue `console.error`, with the room's id and name
    */
-  readonly onError?: (error: unknown) => void;
+  readonly onError?: (error: unknown, context: RoomErrorContext) => void;
 }
 
 export type AnyOptions = BaseServerOptions<object, Actions<object>>;

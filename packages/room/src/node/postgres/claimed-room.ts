@@ -1,14 +1,15 @@
 import { randomUUID } from 'node:crypto';
-import { DoyenError } from '@doyen/core';
 import { type Medium, storeOn, withJournals } from '@doyen/core/internal';
 import type { Journal } from '@doyen/core/store';
+import type { ClaimRequest } from '../../server/claim.ts';
 import type { Database } from './database.ts';
+import { decodeEntries, type EntryRow } from './saved-rooms.ts';
 
 /**
  * Selects the room if the claim is still held. Every write includes this, which alone makes it safe (D41).
  * A new claim waits for the row's lock, so it then reads all that its predecessor could still confirm.
  */
-const CLAIMED = 'select room from doyen_claims where room = $1 and claim = $2 for share';
+const CLAIMED = 'select room from doyen.claims where room = $1 and claim = $2 for share';
 
 /** One room's rows, under one claim. Keys and entries are stored as JSON, because `text` cannot hold every string. */
 export class ClaimedRoom implements Medium {
@@ -16,17 +17,26 @@ export class ClaimedRoom implements Medium {
   readonly room: string;
   readonly #database: Database;
   readonly #claim: string;
+  readonly #deadline: ClaimRequest['deadline'];
 
-  constructor(database: Database, room: string, claim: string) {
+  constructor(database: Database, room: string, claim: string, deadline: ClaimRequest['deadline']) {
     this.#database = database;
     this.room = room;
     this.#claim = claim;
+    this.#deadline = deadline;
   }
 
   /** Runs a statement in which `claimed` has the room or, if the claim is lost, no row. `values` start at `$3`. */
   query<Row>(text: string, ...values: unknown[]): Promise<Row[]> {
     const statement = `with claimed as (${CLAIMED}) ${text}`;
     return this.#database.query(statement, this.room, this.#claim, ...values);
+  }
+
+  /** Like `query()`, but it may take as long as the room's host waits for its journal. */
+  queryJournal<Row>(text: string, ...values: unknown[]): Promise<Row[]> {
+    const statement = `with claimed as (${CLAIMED}) ${text}`;
+    const { timeoutMs } = this.#deadline;
+    return this.#database.queryWithin(timeoutMs, statement, [this.room, this.#claim, ...values]);
   }
 
   /** Runs statements that return nothing as one, and rejects if they have found the claim lost. */
@@ -43,14 +53,14 @@ export class ClaimedRoom implements Medium {
 
   erase(): Promise<void> {
     return this.run([
-      'delete from doyen_records where room = (table claimed)',
-      'delete from doyen_entries where room = (table claimed)',
+      'delete from doyen.records where room = (table claimed)',
+      'delete from doyen.entries where room = (table claimed)',
     ]);
   }
 
   async read(key: string): Promise<unknown> {
     const [row] = await this.query<{ record: Uint8Array }>(
-      'select record from doyen_records where room = $1 and key = $3',
+      'select record from doyen.records where room = $1 and key = $3',
       JSON.stringify(key),
     );
     return row?.record ?? null;
@@ -59,22 +69,15 @@ export class ClaimedRoom implements Medium {
   async replace(key: string, next: Uint8Array, previous: Uint8Array | null): Promise<boolean> {
     const [statement, ...expected] = previous
       ? [
-          'update doyen_records set record = $4 where room = (table claimed) and key = $3 and record = $5',
+          'update doyen.records set record = $4 where room = (table claimed) and key = $3 and record = $5',
           Buffer.from(previous),
         ]
-      : ['insert into doyen_records select room, $3, $4 from claimed on conflict do nothing'];
+      : ['insert into doyen.records select room, $3, $4 from claimed on conflict do nothing'];
     const values = [JSON.stringify(key), Buffer.from(next), ...expected];
     const rows = await this.query(`${statement} returning 1`, ...values);
     if (rows.length === 0) await this.verify();
     return rows.length > 0;
   }
-}
-
-interface Row {
-  readonly journal: string;
-  /** A `bigint`, which `pg` returns as a string by default. */
-  readonly position: string;
-  readonly entry: string;
 }
 
 class RoomJournal implements Journal {
@@ -92,11 +95,7 @@ class RoomJournal implements Journal {
 
   async read(): Promise<string[]> {
     const rows = await this.#select();
-    const entries = rows.flatMap((row, index) => {
-      const position = Number(row.position);
-      if (position !== Number(rows[0]?.position) + index) throw this.#corruptAt(position);
-      return position > this.#cursor ? this.#parse(row) : [];
-    });
+    const entries = decodeEntries(this.#room.room, rows, this.#cursor);
     this.#id = rows[0]?.journal ?? this.#id;
     this.#cursor = Number(rows.at(-1)?.position ?? 0);
     return entries;
@@ -105,9 +104,9 @@ class RoomJournal implements Journal {
   /** Writes only directly after the cursor, because a database that has failed over can lack its last entries. */
   async append(entry: string): Promise<string[]> {
     const rows = await this.#write(
-      `insert into doyen_entries select room, $3, $5::bigint + 1, $4, $6 from claimed
+      `insert into doyen.entries select room, $3, $5::bigint + 1, $4, $6 from claimed
        where coalesce((
-         select journal = $4 and position = $5 from doyen_entries
+         select journal = $4 and position = $5 from doyen.entries
          where room = $1 and key = $3 order by position desc limit 1), $5 = 0)
        on conflict do nothing returning 1`,
       entry,
@@ -126,10 +125,10 @@ class RoomJournal implements Journal {
   async compact(snapshot: string): Promise<void> {
     const rows = await this.#write(
       `, replaced as (
-         update doyen_entries set entry = $6
+         update doyen.entries set entry = $6
          where room = (table claimed) and key = $3 and journal = $4 and position = $5 returning position
        ), removed as (
-         delete from doyen_entries where room = $1 and key = $3 and position < (table replaced)
+         delete from doyen.entries where room = $1 and key = $3 and position < (table replaced)
        ) table replaced`,
       snapshot,
     );
@@ -138,7 +137,7 @@ class RoomJournal implements Journal {
   }
 
   delete(): Promise<void> {
-    const statement = 'delete from doyen_entries where room = (table claimed) and key = $3';
+    const statement = 'delete from doyen.entries where room = (table claimed) and key = $3';
     return this.#room.run([statement], this.#key);
   }
 
@@ -147,13 +146,19 @@ class RoomJournal implements Journal {
   }
 
   #write(statement: string, text: string): Promise<unknown[]> {
-    return this.#room.query(statement, this.#key, this.#id, this.#cursor, JSON.stringify(text));
+    return this.#room.queryJournal(
+      statement,
+      this.#key,
+      this.#id,
+      this.#cursor,
+      JSON.stringify(text),
+    );
   }
 
   /** Returns the rows from the cursor on. Its own row, or a later snapshot, shows that the journal is still there. */
-  async #select(): Promise<Row[]> {
-    const rows = await this.#room.query<Row>(
-      `select journal, position, entry from doyen_entries
+  async #select(): Promise<EntryRow[]> {
+    const rows = await this.#room.queryJournal<EntryRow>(
+      `select journal, position, entry from doyen.entries
        where room = $1 and key = $3 and position >= $4 order by position`,
       this.#key,
       this.#cursor,
@@ -161,19 +166,6 @@ class RoomJournal implements Journal {
     if (this.#cursor > 0 && rows[0]?.journal !== this.#id)
       throw new Error(`The database has lost or deleted entries of ${this.#name}`);
     return rows;
-  }
-
-  #parse({ entry, position }: Row): string {
-    try {
-      return String(JSON.parse(entry));
-    } catch (cause) {
-      throw this.#corruptAt(Number(position), cause);
-    }
-  }
-
-  #corruptAt(position: number, cause?: unknown): DoyenError {
-    const message = `The journal of ${this.#name} is damaged at position ${position}; it was left untouched.`;
-    return new DoyenError('storage-corrupt', message, { cause });
   }
 
   get #name(): string {

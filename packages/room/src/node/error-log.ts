@@ -1,0 +1,48 @@
+import { FaultWarnings } from '@doyen/core/internal';
+import { REFUSED_ORIGIN } from '../server/arrival.ts';
+import { NO_ROOM, reporterOf } from '../server/options.ts';
+import type { AnyOptions } from '../server/types.ts';
+import { REFUSED_REQUEST } from './mistakes.ts';
+import { findOutage } from './storage.ts';
+
+/** Passes a process's errors to `onError`, without the repetitions that would flood a log (D34). */
+export class ErrorLog {
+  readonly #report: ReturnType<typeof reporterOf>;
+  /**
+   * The rooms for which each error has been reported since `clear()`. While a fault lasts, every
+   * attempt of every page fails in the same way.
+   */
+  readonly #reported = new Map<string, Set<string | undefined>>();
+  readonly #refusals = new FaultWarnings();
+
+  constructor(options: Pick<AnyOptions, 'onError'>) {
+    this.#report = reporterOf(options);
+  }
+
+  readonly report = (error: unknown, context = NO_ROOM): void => {
+    const outage = findOutage(error);
+    if (outage) this.#reportOnce(outage, NO_ROOM);
+    else this.#reportOnce(error, context);
+  };
+
+  /** Lets the errors so far be reported again. */
+  clear(): void {
+    this.#reported.clear();
+  }
+
+  #reportOnce(error: unknown, context: typeof NO_ROOM): void {
+    if (!(error instanceof Error)) return this.#report(error, context);
+    const { code, message } = Object(error);
+    // These quote the request, so anyone could make each of them different.
+    const isRefusal = code === REFUSED_ORIGIN || code === REFUSED_REQUEST;
+    if (isRefusal && !this.#refusals.admit({ code, message }, performance.now())) return;
+    const key = `${message} ${code}`;
+    const rooms = this.#reported.get(key) ?? new Set();
+    if (rooms.has(context.room) || rooms.size >= MAX_REPORTED_ROOMS) return;
+    this.#reported.set(key, rooms.add(context.room));
+    this.#report(error, context);
+  }
+}
+
+/** Anyone can invent rooms, and may be able to make `authorize` throw for each. */
+const MAX_REPORTED_ROOMS = 100;
