@@ -1,13 +1,14 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { createSignalingServer } from '@doyen/signaling/node';
 import pg from 'pg';
 import { createServer as createVite } from 'vite';
 import { expect, type TestContext, test, vi } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import { createRoomServer, type RoomServerOptions, roomIdOf } from '../../src/node/index.ts';
-import { createFolder, knock, visitorsOf } from '../server/site.ts';
+import { createFolder, knock, SOON, visitorsOf } from '../server/site.ts';
 
 const actions = { add: (list: string[], item: string) => list.push(item) };
 const LIST = { initial: [] as string[], actions, authorize: () => true };
@@ -99,6 +100,48 @@ test("says what to do if the app's own WebSocketServer refuses a room's socket",
   await expect.poll(() => String(onError.mock.calls)).toContain('noServer: true');
 });
 
+test.for([
+  ['ends later, as Next.js does', (socket: Duplex) => setTimeout(() => socket.end(), 100)],
+  ['destroys', (socket: Duplex) => socket.destroy()],
+] as const)(
+  'D35: names the cure for a socket that another listener %s',
+  async ([, close], context) => {
+    const { http, intrude, onError, rooms } = await setUp(context);
+    http.on('upgrade', (_, socket) => close(socket));
+    await intrude([]).then(({ code }) => code, String);
+    await expect.poll(() => String(onError.mock.calls), SOON).toMatch(/Next\.js.*path option/);
+    await expect.poll(() => rooms.stats().sockets, SOON).toBe(0);
+  },
+);
+
+test('D35: sockets for unknown paths are reported at a bounded rate, also beside another listener', async (context) => {
+  const { http, dial, onError } = await setUp(context);
+  http.once('upgrade', (_, socket) => context.onTestFinished(() => void socket.destroy()));
+  void dial('/rooms/a/b?token=secret');
+  await expect.poll(() => String(onError.mock.calls), SOON).toMatch(/"\/rooms\/a\/b".*proxy_pass/);
+  for (let count = 0; count < 20; count++) await dial(`/${count}`);
+  expect(onError).toHaveBeenCalledTimes(5);
+});
+
+test('D40: a second server for the same folder is told immediately, and can follow one that closes', async (context) => {
+  const { rooms, directory } = await setUp(context);
+  const second = createRoomServer({ ...LIST, directory });
+  context.onTestFinished(() => second.close());
+  await expect(second.listen()).rejects.toThrow(/in this process.*its own directory/);
+  const [, { port }] = await Promise.all([rooms.close(), second.listen()]);
+  expect((await knock(visitorsOf(port, context), {})).answer).toBe('greeted');
+});
+
+test('listen() can be called again after it has failed', async (context) => {
+  const taken = await setUp(context);
+  const rooms = createRoomServer({ ...LIST, directory: createFolder(context) });
+  context.onTestFinished(() => rooms.close());
+  await expect(rooms.listen({ port: taken.port })).rejects.toMatchObject({ code: 'EADDRINUSE' });
+  const { port } = await rooms.listen();
+  expect((await knock(visitorsOf(port, context), {})).answer).toBe('greeted');
+  await expect(rooms.listen()).rejects.toThrow('already called');
+});
+
 test('D43: an outsider can neither pose as an instance nor choose its address', async (context) => {
   const authorize = vi.fn(() => true);
   const site = await setUp(context, { authorize });
@@ -134,7 +177,7 @@ test('refuses invalid options and arguments', async (context) => {
   expect(create({ instanceUrl: '10.0.0.5:3000' })).toThrow(/instanceUrl must be/);
   for (const database of ['postgres://localhost', new pg.Client()])
     expect(create({ database })).toThrow(/database must be a Pool/);
-  expect(create({ database: new pg.Pool(), directory: 'a' })).toThrow(/not both/);
+  expect(create({ database: new pg.Pool(), directory: 'a' })).toThrow(/not both.*importRooms/);
   const { rooms } = await setUp(context);
   expect(() => rooms.attach({ on: () => undefined } as never)).toThrow(/HTTP server/);
   await expect(rooms.listen({ port: -1 })).rejects.toThrow(RangeError);

@@ -23,8 +23,8 @@ const database = pool && {
   on: pool.on.bind(pool),
   off: pool.off.bind(pool),
   async query(config) {
-    if (/(into|update) doyen_(entries|records)/.test(config.text)) await beforeWrite();
-    if (!config.text.includes('into doyen_instances')) return pool.query(config);
+    if (/(into|update) doyen.(entries|records)/.test(config.text)) await beforeWrite();
+    if (!config.text.includes('into doyen.instances')) return pool.query(config);
     if (!isFakingRenewals) lastRenewal = await pool.query(config);
     return lastRenewal;
   },
@@ -38,11 +38,11 @@ async function filesOf(room) {
 const storage = pool
   ? {
       async stored() {
-        const text = 'select entry from doyen_entries union all select key from doyen_records';
+        const text = 'select entry from doyen.entries union all select key from doyen.records';
         return JSON.stringify((await pool.query(text)).rows);
       },
       setEpoch: (_, text) =>
-        pool.query('update doyen_records set record = $1', [Buffer.from(text)]),
+        pool.query('update doyen.records set record = $1', [Buffer.from(text)]),
     }
   : {
       async stored(room) {
@@ -69,6 +69,8 @@ try {
   commands = {
     ...probes,
     ...storage,
+    stats: () => rooms.stats(),
+    read: (room) => rooms.read(room),
     remove: (room, user) => rooms.removeMembers(user ? { room, user } : { room }),
     delete: (room, other) => rooms.deleteRoom(other ?? room),
     async fakeRenewals() {

@@ -51,7 +51,7 @@ async function setUp(context: TestContext, { postgres = shared, program = startP
   }
   async function ownerAmong<Server extends { port: number }>(servers: readonly Server[]) {
     const [{ url }] = await sql(
-      'select url from doyen_claims join doyen_instances on id = instance',
+      'select url from doyen.claims join doyen.instances on id = instance',
     );
     return servers.find(({ port }) => url.endsWith(`:${port}/rooms`)) as Server;
   }
@@ -83,7 +83,7 @@ test('D42: an overlapping deploy loses no call, and no device carries on alone',
   await tickets.check();
   await Promise.all(fresh.map((server) => server.stop()));
   context
-    .expect(await sql('select room from doyen_claims union select id from doyen_instances'))
+    .expect(await sql('select room from doyen.claims union select id from doyen.instances'))
     .toEqual([]);
 });
 
@@ -161,7 +161,7 @@ test.concurrent.for([
     const ann = await first.visit('ann');
     await ann.actions.add('first');
     await first.ask('fakeRenewals');
-    const leases = `select from doyen_claims join doyen_instances on id = instance where expires_at > now()`;
+    const leases = `select from doyen.claims join doyen.instances on id = instance where expires_at > now()`;
     await expect.poll(() => sql(leases), SOON).toEqual([]);
     const bob = await second.visit('bob');
     await bob.actions.add('bob', { final: true });
@@ -182,7 +182,7 @@ test.concurrent('D42: a release that has failed does not lock the room', async (
   const ann = await first.visit('ann');
   await ann.actions.add('ann');
   await sql(`create function refuse() returns trigger language plpgsql as $$ begin raise 'Refused'; end $$;
-    create trigger refuse before delete on doyen_claims for each row execute function refuse()`);
+    create trigger refuse before delete on doyen.claims for each row execute function refuse()`);
   await ann.node.leave();
   await expect.poll(() => first.ask('errors'), SOON).toContain('Refused');
   expect((await second.visit('bob')).value).toEqual(['ann']);
@@ -192,7 +192,7 @@ test.concurrent('D43: a release that has failed is repeated, so that another ins
   const { start, sql } = await setUp(context);
   const [first, second] = await Promise.all([start(), start()]);
   await first.visit('cat', { cluster: 'keeps the lease' });
-  await sql(`insert into doyen_claims select '${ROOM}', instance, 'left behind' from doyen_claims`);
+  await sql(`insert into doyen.claims select '${ROOM}', instance, 'left behind' from doyen.claims`);
   context.expect(await second.ask('delete')).toBe(null);
 });
 
@@ -270,13 +270,51 @@ test.concurrent('D43: a removal outlasts a frozen owner, which then authorizes e
   expect([1013, 4410]).toContain(await code);
 });
 
-test.concurrent('D23: devices refill a database whose tables are gone', async (context) => {
+test.concurrent('D47, D23: tables that vanish are created again only by a new process, and devices refill them', async (context) => {
+  const { expect } = context;
   const { start, sql } = await setUp(context);
   const server = await start();
   const ann = await server.visit('ann');
   await ann.actions.add('kept');
-  await sql('drop table doyen_instances, doyen_claims, doyen_records, doyen_entries');
+  await sql('drop schema doyen cascade');
   await ann.actions.add('after');
-  const bob = await server.visit('bob');
-  await context.expect.poll(() => bob.value, SOON).toEqual(['kept', 'after']);
+  expect(await sql("select from pg_namespace where nspname = 'doyen'")).toEqual([]);
+  expect(String(await server.ask('errors'))).toContain('Restore them, or restart');
+  const bob = await (await start()).visit('bob');
+  await expect.poll(() => bob.value, SOON).toEqual(['kept', 'after']);
+});
+
+test.concurrent('D47, D48a: a server whose database is down at first is healthy, and gets its tables later', async (context) => {
+  const { expect } = context;
+  const postgres = await startPostgres();
+  context.onTestFinished(() => postgres.close());
+  const { start } = await setUp(context, { postgres });
+  await postgres.crash();
+  const server = await start();
+  for (let count = 0; count < 20; count++)
+    await expect(server.intrude([], { name: `room${count}` })).rejects.toThrow('503');
+  const reports: object[] = await server.ask('reports');
+  expect(reports.length).toBeLessThan(5);
+  expect(reports.at(-1)).toEqual({ message: expect.stringContaining('connect') });
+  expect(await (await fetch(`http://${server.host}/healthz`)).json()).toEqual({ status: 'ok' });
+  await postgres.start();
+  expect(await (await server.visit('ann')).actions.add('first', { final: true })).toBe(1);
+});
+
+test.concurrent("D48, D48a, D6: another instance counts its forwarded socket, reads the room, and waits for the owner's onChange", async (context) => {
+  const { expect } = context;
+  const { start } = await setUp(context);
+  const [owner, other] = await Promise.all([start(), start()]);
+  await owner.ask('setChangeMode', 'slow');
+  await owner.visit('ann');
+  await (await other.visit('bob')).actions.add('bob', { final: true });
+  expect(await other.ask('read')).toEqual({ value: ['bob'], version: 0 });
+  expect([await owner.ask('stats'), await other.ask('stats')]).toEqual([
+    { rooms: 1, sockets: 2, forwarded: 0 },
+    { rooms: 0, sockets: 0, forwarded: 1 },
+  ]);
+  await expect.poll(() => owner.ask('changes'), SOON).toHaveLength(1);
+  await other.ask('delete');
+  expect((await owner.ask('changes'))[0]).toHaveProperty('endedAt');
+  await expect.poll(() => other.ask('stats'), SOON).toEqual({ rooms: 0, sockets: 0, forwarded: 0 });
 });

@@ -20,11 +20,12 @@ afterAll(async () => {
   await postgres.close();
 });
 
+const REQUEST = { cluster: 'list', deadline: { timeoutMs: 5000 }, onLost: () => undefined };
 const claim = async (room: string = crypto.randomUUID()) =>
-  (await storage.claim(room, () => undefined)) as Claim;
+  (await storage.claim(room, REQUEST)) as Claim;
 
 it('D42: of instances that start together on an empty database, one gets a room', async () => {
-  const claims = await Promise.all(instances.map((each) => each.claim('room', () => undefined)));
+  const claims = await Promise.all(instances.map((each) => each.claim('room', REQUEST)));
   expect([claims.filter(Boolean).length, errors]).toEqual([1, []]);
 });
 
@@ -69,21 +70,21 @@ it('D41: a journal does not continue after entries that the database has lost', 
   const { store } = await claim('failover');
   const journal = store.journal('key');
   for (const entry of ['a', 'b', 'c', 'd']) await journal.append(entry);
-  await pool.query("delete from doyen_entries where room = 'failover' and position = 4");
+  await pool.query("delete from doyen.entries where room = 'failover' and position = 4");
   await expect(journal.append('e')).rejects.toMatchObject({ code: 'storage-failed' });
-  await pool.query("delete from doyen_entries where room = 'failover' and position = 2");
+  await pool.query("delete from doyen.entries where room = 'failover' and position = 2");
   await expect(store.journal('key').read()).rejects.toMatchObject({ code: 'storage-corrupt' });
 });
 
 it("hides its tables from Supabase's API, but not from a backup", async () => {
   const other = new pg.Pool({ connectionString: await postgres.createDatabase() });
-  await other.query(`create role anon; create role backup;
-    alter default privileges grant all on tables to anon, backup`);
-  await new Database(other).query('table doyen_entries');
+  await other.query(`create role anon; create role backup in role pg_read_all_data;
+    alter default privileges grant all on tables to anon`);
+  await new Database(other).query('table doyen.entries');
   const client = await other.connect();
   for (const table of ['instances', 'claims', 'records', 'entries']) {
     const read = (role: string) =>
-      client.query(`set role ${role}; set row_security = off; table doyen_${table}`);
+      client.query(`set role ${role}; set row_security = off; table doyen.${table}`);
     await expect(read('anon')).rejects.toThrow('permission denied');
     await read('backup');
   }

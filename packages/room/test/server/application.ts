@@ -120,6 +120,52 @@ export function applicationTests(start: StartSite): void {
     await expect.poll(() => savedBy(site), { ...SOON, timeout: 35_000 }).toEqual(['first', 'last']);
   });
 
+  test.concurrent('D34: onError names each room that has the same error, and a private one only by its id', async (context) => {
+    const { expect } = context;
+    const site = await start(context);
+    for (const options of [{}, { cluster: 'other' }, { secret: createSecret() }])
+      await (await site.visit('ann', options)).actions.failLater();
+    await expect.poll(() => site.ask('reports'), SOON).toHaveLength(3);
+    const message = expect.stringContaining('The timer for');
+    expect(await site.ask('reports')).toEqual(
+      expect.arrayContaining([
+        { message, room: roomIdOf('list'), cluster: 'list' },
+        { message, room: roomIdOf('other'), cluster: 'other' },
+        { message, room: expect.any(String) },
+      ]),
+    );
+  });
+
+  test.concurrent('D35: a refused origin is reported with its cure, at a bounded rate', async (context) => {
+    const { expect } = context;
+    const site = await start(context);
+    for (let count = 0; count < 10; count++)
+      await knock(site, {}, { origin: `https://${count}.example` });
+    const reports = await site.ask('reports');
+    expect(reports).toHaveLength(5);
+    expect(reports[0]).toEqual({
+      message: expect.stringMatching(/0\.example.*origins.*http_host/),
+    });
+  });
+
+  test.concurrent.for([
+    ['slow', true],
+    ['hanging', false],
+  ] as const)(
+    'D6: deleteRoom() waits a limited time for a %s onChange',
+    async ([mode, hasEnded], context) => {
+      const { expect } = context;
+      const site = await start(context);
+      await site.ask('setChangeMode', mode);
+      await (await site.visit('ann')).actions.add('gone');
+      await expect.poll(() => callsOf(site), SOON).toHaveLength(1);
+      expect(await site.ask('delete')).toBe(null);
+      expect((await callsOf(site)).map((call) => 'endedAt' in call)).toEqual([hasEnded]);
+      // A call that had run for 10 s would have been reported.
+      expect(await site.ask('errors')).toEqual([]);
+    },
+  );
+
   test.concurrent('D6: deleteRoom() makes open pages fail with removed, and no onChange follows', async (context) => {
     const { expect } = context;
     const site = await start(context);

@@ -1,6 +1,7 @@
 // A room's options with probes and switches, for a server on any platform.
 const timers = new Set();
 const errors = [];
+const reports = [];
 const requests = [];
 const changes = [];
 let changeMode = 'working';
@@ -62,7 +63,10 @@ export function optionsOf(env) {
     ...(env.TRUST && { trustMembers: JSON.parse(env.TRUST) }),
     ...(env.ORIGINS && { origins: JSON.parse(env.ORIGINS) }),
     onChange,
-    onError: (error) => errors.push(/^[a-z-]+$/.exec(error.code ?? '')?.[0] ?? error.message),
+    onError(error, context) {
+      errors.push(/^[a-z-]+$/.exec(error.code ?? '')?.[0] ?? error.message);
+      reports.push({ message: error.message, ...context });
+    },
   };
 }
 
@@ -74,6 +78,7 @@ export const probes = {
     Date.now = () => time;
   },
   longestParsed: () => longestParsed,
+  reports: () => reports,
   errors: () => errors,
   requests: () => requests,
   changes: () => changes,

@@ -29,7 +29,7 @@ export type StartSite = (context: TestContext) => Promise<Site>;
 
 export const SOON = { timeout: 15_000, interval: 250 };
 
-const actions = {
+export const actions = {
   add: (list: string[], item: string) => list.push(item),
   sign: (list: string[], _: undefined, call: ActionContext) => void list.push(call.from.user),
   failLater: (_: string[], __: undefined, call: ActionContext) => void call.after(1, 'fail'),
