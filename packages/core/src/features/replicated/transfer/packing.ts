@@ -4,6 +4,7 @@
 // The result is a sequence of instructions. Each has four 32-bit integers and some literal bytes:
 // the number of those bytes, and then the source, offset and length of a run to copy after them.
 import { concat } from '../../../base/bytes.ts';
+import { mapKeyOf } from '../value/map-key.ts';
 import { MAX_TRANSFER_BYTES } from './frames.ts';
 
 /** Returns `null` if the message has nothing in common with the sources. */
@@ -59,7 +60,7 @@ interface Run {
 
 /** Looks for the longest run that contains the block at `at`, and begins no earlier than `floor`. */
 function findRun(message: Uint8Array, at: number, floor: number, sources: readonly Uint8Array[]) {
-  const hash = hashBlock(message, at);
+  const hash = mapKeyOf(hashBlock(message, at));
   let best: Run | undefined;
   for (const [source, bytes] of sources.entries()) {
     const offset = blocksOf(bytes).get(hash);
@@ -77,12 +78,12 @@ function findRun(message: Uint8Array, at: number, floor: number, sources: readon
 }
 
 /** The first offset of each of a source's blocks, by hash. */
-function blocksOf(source: Uint8Array): ReadonlyMap<number, number> {
+function blocksOf(source: Uint8Array): ReadonlyMap<unknown, number> {
   const known = BLOCKS.get(source);
   if (known) return known;
-  const blocks = new Map<number, number>();
+  const blocks = new Map<unknown, number>();
   for (let at = 0; at + BLOCK_BYTES <= source.length; at += BLOCK_BYTES) {
-    const hash = hashBlock(source, at);
+    const hash = mapKeyOf(hashBlock(source, at));
     if (!blocks.has(hash)) blocks.set(hash, at);
   }
   BLOCKS.set(source, blocks);
@@ -96,7 +97,7 @@ function hashBlock(bytes: Uint8Array, start: number): number {
   return hash;
 }
 
-const BLOCKS = new WeakMap<Uint8Array, ReadonlyMap<number, number>>();
+const BLOCKS = new WeakMap<Uint8Array, ReadonlyMap<unknown, number>>();
 const BLOCK_BYTES = 64;
 const MIN_RUN_BYTES = 256;
 const INSTRUCTION_BYTES = 16;

@@ -1,4 +1,5 @@
 import { findChangedRange } from './json.ts';
+import { mapKeyOf } from './map-key.ts';
 
 /** A range of the old array that gives way to a range of the new one. Either can be empty. */
 export interface Gap {
@@ -35,7 +36,7 @@ export function findGaps(before: readonly unknown[], after: readonly unknown[]):
 /** `slice()` is many times slower than this loop on a frozen array. */
 function setOf(items: readonly unknown[], start: number, end: number): Set<unknown> {
   const set = new Set();
-  for (let at = start; at < end; at += 1) set.add(items[at]);
+  for (let at = start; at < end; at += 1) set.add(mapKeyOf(items[at]));
   return set;
 }
 
@@ -46,7 +47,7 @@ function indexesOfShared(
   other: Set<unknown>,
 ) {
   const indexes: number[] = [];
-  for (let at = start; at < end; at += 1) if (other.has(items[at])) indexes.push(at);
+  for (let at = start; at < end; at += 1) if (other.has(mapKeyOf(items[at]))) indexes.push(at);
   return indexes;
 }
 

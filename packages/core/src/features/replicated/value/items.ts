@@ -1,6 +1,7 @@
 // Works out from an array's contents what kind of array it is, and what an edit has done to its items.
 import { digest, isContainer, isEqual } from './compare.ts';
 import { findChangedRange, isArray, isObject, type Json } from './json.ts';
+import { mapKeyOf } from './map-key.ts';
 
 export type Items = readonly Json[];
 
@@ -27,8 +28,12 @@ export function isGrid(rows: Items): boolean {
     // A blank can also be `'white'` or `{ owner: null }`. Equal numbers are too often a coincidence.
     if (!cell || (typeof cell !== 'number' && isEqual(cell, next))) blanks.set(digest(cell), cell);
   }
-  return [...blanks.values()].some((blank) =>
-    first.every((_, at) => rows.some((row) => isArray(row) && isEqual(row[at], blank))),
+  if (blanks.size === 0) return false;
+  // Without these two bounds, a crafted list would be searched once for every column of every blank.
+  const fullRows = rows.filter((row): row is Items => isArray(row) && row.length >= first.length);
+  const candidates = [...blanks.values()].slice(0, MAX_SEARCHES);
+  return candidates.some((blank) =>
+    first.every((_, at) => fullRows.some((row) => isEqual(row[at], blank))),
   );
 }
 
@@ -80,12 +85,12 @@ export function matchItems(before: Items, after: Items) {
     if (olds.length === 0 || news.length === 0) return;
     const positions = new Map<unknown, number[]>();
     for (const at of [...news].reverse()) {
-      const key = keyOf(after[at] as Json);
+      const key = mapKeyOf(keyOf(after[at] as Json));
       if (!positions.get(key)?.push(at)) positions.set(key, [at]);
     }
     const paired = new Set<number>();
     olds = olds.filter((at) => {
-      const to = positions.get(keyOf(before[at] as Json))?.pop();
+      const to = positions.get(mapKeyOf(keyOf(before[at] as Json)))?.pop();
       if (to === undefined) return true;
       paired.add(to);
       if (!isEqual(before[at], after[to])) edited.push([at, after[to] as Json]);
@@ -113,7 +118,7 @@ function range(start: number, end: number): number[] {
 const UNIQUE_ID_LENGTH = 12;
 /** How many items on each side count as neighbors. */
 const NEIGHBORHOOD = 8;
-/** How many changed items are compared with their neighbors. */
+/** How many changed items are compared with their neighbors, and how many blanks are tried. */
 const MAX_SEARCHES = 8;
 /** How many of an array's first items are searched for empty and repeated values. */
 const MAX_SAMPLES = 256;
