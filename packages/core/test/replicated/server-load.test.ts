@@ -30,10 +30,6 @@ describe('what a visitor sends', () => {
     ['a packed transfer', () => packedCall('list', { kind: 'calls', id: 1, bytes: MiB })],
     ['a large packet', () => [costlyCall('list', MiB)]],
     ['large calls', () => partsOf('list', { kind: 'calls', id: 1 }, costlyCall('list', 2.1 * MiB))],
-    [
-      'an unwanted copy',
-      () => partsOf('list', { kind: 'fetched', id: 1 }, costlyCall('list', MiB)),
-    ],
     ['a large step', () => partsOf('list', { kind: 'accept', id: 1 }, costlyCall('list', MiB))],
     [
       'a large copy',
@@ -47,9 +43,19 @@ describe('what a visitor sends', () => {
     for (const packet of createPackets()) tap.inject('bob', SERVER_ID, packet);
     await sim.run(1000);
     expect(meter.longestParsed).toBeLessThan(64 * 1024);
-    expect(violations[0]).toMatch(/too large|packed|no copy/);
+    expect(violations[0]).toMatch(/too large|packed/);
     await ada.add('after');
     expect(server.value).toEqual(['ada: first', 'ada: after']);
+  });
+
+  test('D33: a used room does not parse a copy', async () => {
+    const { sim } = await usedRoom();
+    const tap = new Wiretap(sim);
+    const meter = meterJson();
+    for (const part of partsOf('list', { kind: 'fetched', id: 1 }, costlyCall('list', MiB)))
+      tap.inject('bob', SERVER_ID, part);
+    await sim.run(1000);
+    expect(meter.longestParsed).toBeLessThan(64 * 1024);
   });
 
   test.each(['online', 'offline'])(
@@ -108,7 +114,7 @@ describe('what a visitor asks for', () => {
     world.open('bob');
     const tap = new Wiretap(world.sim);
     await world.sim.run(10_000);
-    return { ...world, tap, ballot: tap.ballotOf('bob') };
+    return { ...world, tap, ballot: tap.ofType('prepare', 'bob').at(-1)?.message.ballot };
   }
 
   test('R33a: a chunk is encoded once while it is on its way, whatever the visitor acknowledges', async () => {
@@ -207,8 +213,9 @@ describe('an unused room', () => {
     ['retired', { retired: range(100).map(() => ({ index: 1, time: 0, callers: [] })) }],
     ['timers', { timers: range(10_001).map(() => timer) }],
     ['chunks', { log: { ...EMPTY_LOG, chunks } }],
+    ['number', { log: { ...EMPTY_LOG, chunks: { '0.000': { callers: [], calls: [] } } } }],
     ['bytes in its value', { value: range(5).map(largeItem) }],
-  ])('D23b: checks a forged copy that has too much of: %s', async (excess, fields) => {
+  ])('D23b: checks a forged copy for: %s', async (excess, fields) => {
     const { sim, open } = namedRoom();
     const server = open(SERVER_ID);
     const violations = violationsOf(server.node);

@@ -12,16 +12,19 @@ export function checkVisitorPacket(data: Uint8Array): void {
 }
 
 /**
+ * Returns whether the server has any use for a part.
+ *
  * @param isUsed - Whether a call has succeeded in the room, which then adopts no copy.
  * @throws RangeError if no page would send its server the transfer that this part belongs to.
  */
-export function checkVisitorPart({ kind, total, sources }: Part, isUsed: boolean): void {
+export function admitsVisitorPart({ kind, total, sources }: Part, isUsed: boolean): boolean {
   // Sixteen bytes of a packed message can stand for a megabyte.
   if (sources) throw new RangeError('a transfer to the server is packed');
   const limit = (MAX_VISITOR_TRANSFER_BYTES[kind] ?? 0) + ENVELOPE_BYTES;
   if (total > limit)
     throw new RangeError(`a transfer of "${kind}" is too large: the limit is ${limit} bytes`);
-  if (kind === 'fetched' && isUsed) throw new RangeError('a used room takes no copy');
+  // This is no violation, because the room may have asked for the copy just before it adopted another.
+  return kind !== 'fetched' || !isUsed;
 }
 
 /** The largest honest packet is a promise that lists the voters of a very large room. */

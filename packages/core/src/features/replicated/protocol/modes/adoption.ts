@@ -3,17 +3,16 @@
 import { sizeOf } from '../../value/json.ts';
 import { MAX_TIMERS } from '../actions.ts';
 import { MAX_CALLER_RECORDS, MAX_RETIRED_GROUPS } from '../callers.ts';
-import { type History, startHistory } from '../history.ts';
 import { MAX_LOG_CHUNKS, withoutFullChunks } from '../log.ts';
 import type { Update } from '../messages.ts';
-import { MAX_ACTION_BYTES, MAX_STATE_BYTES } from '../snapshot.ts';
+import { MAX_ACTION_BYTES, MAX_STATE_BYTES, type Snapshot } from '../snapshot.ts';
 
 /** Fits the largest state, with its caller table and a result that has not been released yet. */
 export const MAX_COPY_BYTES = MAX_STATE_BYTES + 2 * MAX_ACTION_BYTES;
 
-/** Reduces a history to its latest snapshot, and leaves out the log if that would not fit. */
-export function copyOf({ head }: History): History {
-  return startHistory(sizeOf(head) > MAX_COPY_BYTES ? withoutFullChunks(head) : head);
+/** Leaves out the log if the snapshot would not fit otherwise. */
+export function copyOf(head: Snapshot): Snapshot {
+  return sizeOf(head) > MAX_COPY_BYTES ? withoutFullChunks(head) : head;
 }
 
 /** @throws RangeError unless {@link copyOf} could have made this copy from a real room. */
@@ -28,7 +27,10 @@ export function checkCopy({ snapshot, deltas }: Update): void {
   checkLimit('callers', snapshot.callers.length, MAX_CALLER_RECORDS);
   checkLimit('groups of retired callers', snapshot.retired.length, MAX_RETIRED_GROUPS);
   checkLimit('timers', snapshot.timers.length, MAX_TIMERS);
-  checkLimit('chunks in its log', Object.keys(snapshot.log.chunks).length, MAX_LOG_CHUNKS);
+  const numbers = Object.keys(snapshot.log.chunks);
+  checkLimit('chunks in its log', numbers.length, MAX_LOG_CHUNKS);
+  if (!numbers.every((number) => /^\d{1,16}$/.test(number)))
+    throw new RangeError('a copy has a chunk with an invalid number');
 }
 
 /** The message of a `copy-too-large` fault, on either side. */
