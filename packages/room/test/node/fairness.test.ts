@@ -87,6 +87,13 @@ test('D7d: a flood of WebSocket pings ends its connection, even before a ticket'
   expect(await code).toBe(1006);
 });
 
+test('D7d: thousands of tiny messages in one read are not all queued', async (context) => {
+  const site = await startServer(context);
+  const { socket, code } = await knock(site, { token: 'eve', user: 'eve' });
+  for (const _ of range(3000)) socket.send('');
+  expect(await code).toBe(4429);
+});
+
 test("D33: the server's log names the user whose message it has dropped", async (context) => {
   const site = await startServer(context);
   const { socket, code } = await knock(site, { token: 'eve', user: 'eve' });
