@@ -1,8 +1,6 @@
 // Rooms on Node, in a folder and in PostgreSQL, beside a Hocuspocus server that stores nothing. Each server is a
 // process of its own, and all clients share this one. bench/README.md describes each measurement.
-import { fork } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -10,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { startBalancer } from '../test-support/balancer.mjs';
 import { startPostgres } from '../test-support/brokers/postgres.mjs';
 import { visitDocument, visitRoom } from './node-room/clients.mjs';
+import { startProcess } from './node-room/process.mjs';
 import { row, spread, table } from './statistics.mjs';
 import { until } from './until.mjs';
 
@@ -42,20 +41,7 @@ export async function run({ isSmoke }) {
   }
 }
 
-async function startServer(env) {
-  const child = fork(new URL('node-room/server.mjs', import.meta.url), {
-    env,
-    execArgv: ['--expose-gc'],
-  });
-  const exited = once(child, 'exit');
-  const [port] = await once(child, 'message');
-  return {
-    port,
-    ask: async (type) => child.send(type) && (await once(child, 'message'))[0],
-    signal: (name) => child.kill(name),
-    end: (name = 'SIGKILL') => Promise.all([child.kill(name), exited]),
-  };
-}
+const startServer = (env) => startProcess(new URL('node-room/server.mjs', import.meta.url), env);
 
 async function measureCosts(env, visit, plan) {
   const server = await startServer(env);

@@ -17,6 +17,7 @@ const PARTS = [
   'crowd',
   'server',
   'node-room',
+  'stalls',
   'replicas',
   'presence',
   'networks',

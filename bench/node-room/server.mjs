@@ -32,4 +32,4 @@ process.on('message', (type) => {
   const { heapUsed, external } = process.memoryUsage();
   process.send(type === 'memory' ? heapUsed + external : (user + system) / 1000);
 });
-process.send(await (DATABASE_URL || DIRECTORY ? serveRooms() : serveHocuspocus()));
+process.send({ port: await (DATABASE_URL || DIRECTORY ? serveRooms() : serveHocuspocus()) });

@@ -1,0 +1,11 @@
+import { createRequire } from 'node:module';
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { root } from '../../scripts/workspace.mjs';
+
+const { resolve } = createRequire(path.join(process.env.CHECKOUT ?? root, 'bench/package.json'));
+
+/** Imports a built package from the checkout that this process measures. */
+export function importFromCheckout(name) {
+  return import(pathToFileURL(resolve(name)).href);
+}

@@ -1,0 +1,17 @@
+// This is the server process. A token is a user's name, and a visitor without one is anonymous.
+import pg from 'pg';
+import { BOARD } from './board.mjs';
+import { importFromCheckout } from './checkout.mjs';
+
+const { createRoomServer } = await importFromCheckout('@doyen/room/node');
+const rooms = createRoomServer({
+  ...BOARD,
+  database: new pg.Pool({ connectionString: process.env.DATABASE_URL }),
+  authorize: ({ token }) => (token ? { user: token } : true),
+  // The loads cause errors on purpose.
+  onError: () => undefined,
+});
+
+process.once('SIGTERM', () => rooms.close().then(() => process.exit()));
+process.on('disconnect', () => process.exit());
+process.send(await rooms.listen());
