@@ -17,6 +17,7 @@ const PARTS = [
   'crowd',
   'server',
   'node-room',
+  'room-list',
   'stalls',
   'replicas',
   'presence',

@@ -1,12 +1,13 @@
-// One server process. It sends its port, and answers each message with what it has used so far.
+// One server process. It sends its port, and answers each message with a measurement.
 import { createRoomServer } from '@doyen/room/node';
 import pg from 'pg';
 import { COUNTER } from './counter.mjs';
 
 const { DATABASE_URL, DIRECTORY } = process.env;
+let rooms;
 
 async function serveRooms() {
-  const rooms = createRoomServer({
+  rooms = createRoomServer({
     ...COUNTER,
     ...(DIRECTORY
       ? { directory: DIRECTORY }
@@ -25,11 +26,32 @@ async function serveHocuspocus() {
   return server.address.port;
 }
 
-process.on('disconnect', () => process.exit());
-process.on('message', (type) => {
-  if (type === 'memory') globalThis.gc();
-  const { user, system } = process.cpuUsage();
+function memory() {
+  globalThis.gc();
   const { heapUsed, external } = process.memoryUsage();
-  process.send(type === 'memory' ? heapUsed + external : (user + system) / 1000);
-});
+  return heapUsed + external;
+}
+
+const MEASUREMENTS = {
+  memory,
+  cpu() {
+    const { user, system } = process.cpuUsage();
+    return (user + system) / 1000;
+  },
+  async list() {
+    const startedAt = performance.now();
+    let count = 0;
+    for await (const _ of rooms.list()) count += 1;
+    return { count, ms: performance.now() - startedAt };
+  },
+  async 'list-memory'() {
+    const samples = [memory()];
+    let count = 0;
+    for await (const _ of rooms.list()) if (++count % 1000 === 0) samples.push(memory());
+    return Math.max(...samples) - samples[0];
+  },
+};
+
+process.on('disconnect', () => process.exit());
+process.on('message', async (type) => process.send(await MEASUREMENTS[type]()));
 process.send({ port: await (DATABASE_URL || DIRECTORY ? serveRooms() : serveHocuspocus()) });
