@@ -11,7 +11,7 @@ export class ServerProgram extends Program {
   #ready;
 
   /**
-   * @param {{ name: string, variable: string, packages?: string[], ready: RegExp }} options
+   * @param {ConstructorParameters<typeof Program>[0] & { ready: RegExp }} options
    * `ready` matches the line that the server prints once it has started.
    */
   constructor({ ready, ...options }) {

@@ -1,0 +1,71 @@
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { ServerProgram } from './server-program.mjs';
+
+export const nginx = new ServerProgram({
+  name: 'nginx',
+  variable: 'DOYEN_NGINX',
+  // On Debian, only root has this folder in its PATH.
+  places: () => ['nginx', '/usr/sbin/nginx'],
+  probeFlag: '-v',
+  // It logs its version once it has bound its ports.
+  ready: /\[notice].* nginx\/\d/,
+});
+
+/**
+ * Starts nginx on loopback. It writes only to a temporary folder, so any user can run it.
+ *
+ * @param {string} directives The content of its `server` block.
+ */
+export async function startNginx(directives) {
+  const folder = mkdtempSync(path.join(tmpdir(), 'doyen-nginx-'));
+  const removeFolder = () => rmSync(folder, { recursive: true, force: true });
+  try {
+    const port = await freePort();
+    writeFileSync(path.join(folder, 'nginx.conf'), configOf(port, directives));
+    const { kill } = await nginx.start(['-p', folder, '-c', 'nginx.conf', '-e', 'stderr']);
+    return { port, close: () => kill().then(removeFolder) };
+  } catch (error) {
+    removeFolder();
+    throw error;
+  }
+}
+
+/** Asks the system for a port, because nginx does not accept port 0. */
+async function freePort() {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
+  await once(server.close(), 'close');
+  return port;
+}
+
+/**
+ * Configures a single process, because workers would outlive a master that is killed.
+ *
+ * @param {number} port
+ * @param {string} directives
+ */
+function configOf(port, directives) {
+  return `
+    daemon off;
+    master_process off;
+    pid nginx.pid;
+    error_log stderr notice;
+    events {}
+    http {
+      access_log off;
+      client_body_temp_path body;
+      proxy_temp_path proxy;
+      fastcgi_temp_path fastcgi;
+      scgi_temp_path scgi;
+      uwsgi_temp_path uwsgi;
+      server {
+        listen 127.0.0.1:${port};
+        ${directives}
+      }
+    }`;
+}
