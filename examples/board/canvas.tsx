@@ -31,8 +31,15 @@ const READ_ONLY = {
   deleteKeyCode: null,
 };
 
-export function Canvas({ board, isReadOnly }: { board: Board; isReadOnly?: boolean }) {
-  const flow = useFlow(board);
+interface CanvasProps {
+  board: Board;
+  isReadOnly?: boolean;
+  /** Decides whose drags are shown. A drag is presence, so no action has checked its role. */
+  mayDrag?: (user: string) => boolean;
+}
+
+export function Canvas({ board, isReadOnly, mayDrag = () => true }: CanvasProps) {
+  const flow = useFlow(board, mayDrag);
   const { screenToFlowPosition, fitView } = useReactFlow();
   const width = useViewportStore((state) => state.width);
   // A canvas that gets narrower would otherwise leave the cards outside of it.

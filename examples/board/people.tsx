@@ -1,6 +1,7 @@
 import { useLeader, usePresence } from '@doyen/react';
 import { useViewport, ViewportPortal } from '@xyflow/react';
 import { type CSSProperties, useState } from 'react';
+import { MAX_NAME_LENGTH, toPeople } from './presence.ts';
 import { saveName } from './saved-name.ts';
 import type { Board } from './use-flow.ts';
 
@@ -11,12 +12,12 @@ export function colorOf(name: string): CSSProperties {
 }
 
 export function Cursors({ board }: { board: Board }) {
-  const others = usePresence(board);
+  const others = usePresence(board, toPeople);
   const { zoom } = useViewport();
   return (
     <ViewportPortal>
       {others.map(
-        ({ id, value: { name, cursor } }) =>
+        ({ id, name, cursor }) =>
           cursor && (
             <div
               key={id}
@@ -40,7 +41,7 @@ export function Cursors({ board }: { board: Board }) {
 
 export function People({ board }: { board: Board }) {
   const { presence, room } = board;
-  const others = usePresence(board);
+  const others = usePresence(board, toPeople);
   const host = useLeader(room.node);
   const [name, setName] = useState(presence.value.name);
   const rename = (typed: string) => {
@@ -55,16 +56,16 @@ export function People({ board }: { board: Board }) {
         <span className="dot" />
         <input
           aria-label="Your name"
-          maxLength={24}
+          maxLength={MAX_NAME_LENGTH}
           value={name}
           onChange={({ target }) => rename(target.value)}
         />
         {badge(room.node.id)}
       </li>
-      {others.map(({ id, value }) => (
-        <li key={id} style={colorOf(value.name)}>
+      {others.map((person) => (
+        <li key={person.id} style={colorOf(person.name)}>
           <span className="dot" />
-          {value.name} {badge(id)}
+          {person.name} {badge(person.id)}
         </li>
       ))}
     </ul>

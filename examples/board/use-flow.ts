@@ -9,6 +9,7 @@ import {
 import { useMemo, useState } from 'react';
 import type { joinBoard } from './board.ts';
 import type { Card, Edge, Positions } from './model.ts';
+import { toPeople } from './presence.ts';
 
 export type Board = RoomSnapshot<Awaited<ReturnType<typeof joinBoard>>>;
 /** What React Flow needs to remember about a card or an edge, and other people do not. */
@@ -24,7 +25,7 @@ const toNode = (id: string, data: Card): Node => ({
 const toEdge = (id: string, edge: Edge) => ({ id, ...edge });
 
 /** Connects a room to React Flow. Returns the props for `<ReactFlow>`. */
-export function useFlow(board: Board): ReactFlowProps {
+export function useFlow(board: Board, mayDrag: (user: string) => boolean): ReactFlowProps {
   const { preview, actions, presence } = board;
   const { screenToFlowPosition } = useReactFlow();
   const [local, setLocal] = useState<Locals>({});
@@ -34,7 +35,10 @@ export function useFlow(board: Board): ReactFlowProps {
   // Compared by content, or every cursor movement would rerender the canvas.
   const others = usePresence(
     board,
-    (all) => all.map(({ value: { name, drag } }) => ({ name, drag })),
+    (all) =>
+      toPeople(all)
+        .filter(({ user }) => mayDrag(user))
+        .map(({ name, drag }) => ({ name, drag })),
     isSame,
   );
   const dragged: Positions = Object.assign({}, ...others.map(({ drag }) => drag), ownDrag);

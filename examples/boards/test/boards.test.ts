@@ -8,10 +8,11 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { headlessOptions } from '../../../scripts/chromium-options.mjs';
 import { root } from '../../../scripts/workspace.mjs';
 import { startPostgres } from '../../../test-support/brokers/postgres.mjs';
+import { forgePresence, MALFORMED_PRESENCES } from '../../board/test/modified-page.ts';
 import { PATIENTLY } from '../../tabs.ts';
 
 const GONE = 'This board has been deleted, or is not shared with you';
-/** Each test starts the example twice. */
+/** A test starts the example up to three times. */
 const SLOW = { timeout: 300_000 };
 
 let browser: Browser;
@@ -66,6 +67,19 @@ function changeTitle(page: Page, title: string) {
   page.once('dialog', (dialog) => dialog.accept(title));
   return click(page, 'Edit title');
 }
+
+/** Creates a board that Bob can view, and returns its path. */
+async function createBoard(owner: Page, title: string): Promise<string> {
+  const { id } = await (await owner.request.post('/api/boards', { data: { title } })).json();
+  await owner.request.post(`/api/boards/${id}/viewers`, { data: { user: 'Bob' } });
+  return `/boards/${id}`;
+}
+
+/** Returns each card's title and position. */
+const layoutOf = (page: Page) =>
+  page
+    .locator('.react-flow__node')
+    .evaluateAll((all) => all.map((card) => `${card.textContent} ${card.style.transform}`).sort());
 
 /** Polls the number of rooms that the device has saved in IndexedDB. */
 function copiesOn(page: Page) {
@@ -182,6 +196,31 @@ it('shares, keeps and deletes a board without a database', SLOW, async () => {
   await shows(bob, 'You have no boards yet');
   await copiesOn(bob).toBe(0);
   await expect.poll(storedRooms, PATIENTLY).toEqual([]);
+});
+
+it("survives a viewer's presence of any shape, and ignores his drags", SLOW, async () => {
+  const { origin } = await start({ DATA_DIR: createDataFolder() });
+  const [ada, bob] = [await logIn(origin, 'Ada'), await logIn(origin, 'Bob')];
+  const link = await createBoard(ada, 'Plan');
+  await Promise.all([ada.goto(link), bob.goto(link)]);
+  await shows(ada, 'Pitch the idea');
+  const before = await layoutOf(ada);
+
+  for (const value of MALFORMED_PRESENCES) {
+    await forgePresence(value, { from: bob, to: ada });
+    expect(await layoutOf(ada)).toEqual(before);
+    expect(await ada.locator('.cursor').count()).toBe(0);
+  }
+
+  // A well-formed drag moves a card only if it comes from the owner.
+  const dragging = { name: {}, cursor: { x: 20, y: 60 }, drag: { idea: { x: 5000, y: 0 } } };
+  await forgePresence(dragging, { from: bob, to: ada });
+  expect(await ada.textContent('.cursor')).toBe('Anonymous');
+  expect(await layoutOf(ada)).toEqual(before);
+  await forgePresence(dragging, { from: ada, to: bob });
+  await expect
+    .poll(() => layoutOf(bob), PATIENTLY)
+    .toContain('Pitch the idea translate(5000px, 0px)');
 });
 
 it('runs two instances on PostgreSQL, and forgets copies at logout', SLOW, async () => {
