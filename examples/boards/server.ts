@@ -30,9 +30,13 @@ const rooms = createRoomServer({
     return visitor && board.members.includes(visitor.user) ? visitor : false;
   },
   onChange: ({ cluster, value }) => cluster && list.setTitle(cluster, value.title),
+  // Both fields are undefined for an error that is not one board's, such as a database outage.
+  onError: (error, { room, cluster }) => console.error({ board: cluster, room }, error),
 });
 
 export const app: Express = express();
+// If this asked the database, an outage would get every instance restarted.
+app.get('/healthz', (_, response) => void response.sendStatus(200));
 app.use('/api', express.json(), login);
 
 const ownerOnly: RequestHandler<{ id: string }> = async (request, response, next) => {
