@@ -70,15 +70,16 @@ export async function servePages(name, server, privateFolder) {
 }
 
 /**
- * Imports an example's `server.ts`, which Node 20 cannot load by itself.
+ * Imports an example's server code, which Node 20 cannot load by itself.
  *
  * @param {string} name
+ * @param {string} [entry]
  */
-export async function importServer(name) {
+export async function importServer(name, entry = 'server.ts') {
   const { runnerImport } = await importVite();
   // Use the packages' sources, because a fresh clone has no build.
   const resolve = { conditions: ['doyen-source'], noExternal: [/^@doyen\//] };
-  const file = path.join(root, name, 'server.ts');
+  const file = path.join(root, name, entry);
   return (await runnerImport(file, { environments: { inline: { resolve } } })).module;
 }
 

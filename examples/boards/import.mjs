@@ -1,0 +1,3 @@
+import { importServer } from '../serve.mjs';
+
+await importServer('boards', 'server/import.ts');
