@@ -11,6 +11,7 @@ import { Program } from '../../scripts/program.mjs';
 const VERSIONS = '/usr/lib/postgresql';
 const NOBODY = 65_534;
 const START_LIMIT_MS = 60_000;
+const CLIENT_LIMIT_MS = 30_000;
 
 export const postgres = new Program({
   name: 'postgres',
@@ -71,6 +72,19 @@ export async function startPostgres() {
       const createdb = path.join(path.dirname(initdb), 'createdb');
       await promisify(execFile)(createdb, ['-h', folder, '-U', 'postgres', name], options);
       return `postgresql://postgres@localhost/${name}?host=${encodeURIComponent(folder)}`;
+    },
+    /**
+     * Runs a client of the server's own version, such as `pg_dump`, and rejects if it fails.
+     *
+     * @param {string} client
+     * @param {string[]} args
+     * @param {string} [input]
+     */
+    run(client, args, input) {
+      const file = path.join(path.dirname(initdb), client);
+      const running = promisify(execFile)(file, args, { ...options, timeout: CLIENT_LIMIT_MS });
+      running.child.stdin?.end(input);
+      return running;
     },
     async close() {
       await crash?.();

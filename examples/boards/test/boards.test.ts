@@ -1,14 +1,15 @@
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { type Browser, chromium, type Page } from 'playwright-core';
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { promisify } from 'node:util';
+import { type Browser, chromium, type Page, type WebSocketRoute } from 'playwright-core';
+import { afterAll, beforeAll, expect, it, onTestFailed, onTestFinished } from 'vitest';
 import { headlessOptions } from '../../../scripts/chromium-options.mjs';
 import { root } from '../../../scripts/workspace.mjs';
 import { startPostgres } from '../../../test-support/brokers/postgres.mjs';
-import { forgePresence, MALFORMED_PRESENCES } from '../../board/test/modified-page.ts';
+import { forgePresence, MALFORMED_PRESENCES, roomOf } from '../../board/test/modified-page.ts';
 import { PATIENTLY } from '../../tabs.ts';
 
 const GONE = 'This board has been deleted, or is not shared with you';
@@ -33,8 +34,11 @@ async function start(variables: Record<string, string>) {
   const child = spawn(process.execPath, ['examples/boards/start.mjs'], {
     cwd: root,
     env: { ...process.env, NODE_ENV: 'development', DATABASE_URL: '', PORT: '0', ...variables },
-    stdio: ['ignore', 'pipe', 'inherit'],
+    stdio: ['ignore', 'pipe', 'pipe'],
   });
+  const errors: string[] = [];
+  child.stderr.on('data', (chunk) => errors.push(String(chunk)));
+  onTestFailed(() => console.error(errors.join('')));
   const exited = once(child, 'exit');
   const stop = (signal: NodeJS.Signals) => {
     child.kill(signal);
@@ -42,8 +46,17 @@ async function start(variables: Record<string, string>) {
   };
   onTestFinished(async () => void (await stop('SIGKILL')));
   for await (const line of createInterface(child.stdout))
-    if (line.trim().startsWith('http://')) return { origin: new URL(line).origin, stop };
+    if (line.trim().startsWith('http://')) return { origin: new URL(line).origin, stop, errors };
   throw new Error('The example exited before it printed its address.');
+}
+
+async function startDatabase() {
+  const postgres = await startPostgres();
+  onTestFinished(() => postgres.close());
+  const DATABASE_URL = await postgres.createDatabase();
+  const run = (client: string, args: string[] = [], input?: string) =>
+    postgres.run(client, [...args, DATABASE_URL], input);
+  return { DATABASE_URL, run };
 }
 
 /** Opens a blank page on a new device. */
@@ -80,6 +93,38 @@ const layoutOf = (page: Page) =>
   page
     .locator('.react-flow__node')
     .evaluateAll((all) => all.map((card) => `${card.textContent} ${card.style.transform}`).sort());
+
+/** Lets a test take a page offline, including the sockets that it already has. */
+async function controlNetwork(page: Page) {
+  const sockets: WebSocketRoute[] = [];
+  let isOffline = false;
+  await page.routeWebSocket(/./, (socket) => {
+    // Vite's socket is left unanswered, or it would reload the page when the server restarts.
+    if (!socket.url().includes('/rooms/')) return;
+    if (isOffline) void socket.close();
+    else sockets.push(socket, socket.connectToServer());
+  });
+  return {
+    async disconnect() {
+      isOffline = true;
+      await Promise.all(sockets.map((socket) => socket.close()));
+      await page.context().setOffline(true);
+    },
+    async reconnect() {
+      isOffline = false;
+      await page.context().setOffline(false);
+    },
+  };
+}
+
+/** Returns a handle to the list of the page's `rollback` events from now on. */
+async function watchRollbacks(page: Page) {
+  return (await roomOf(page)).evaluateHandle((room) => {
+    const events: unknown[] = [];
+    room.addEventListener('rollback', ({ calls }) => events.push(calls));
+    return events;
+  });
+}
 
 /** Polls the number of rooms that the device has saved in IndexedDB. */
 function copiesOn(page: Page) {
@@ -224,10 +269,9 @@ it("survives a viewer's presence of any shape, and ignores his drags", SLOW, asy
 });
 
 it('runs two instances on PostgreSQL, and forgets copies at logout', SLOW, async () => {
-  const postgres = await startPostgres();
-  onTestFinished(() => postgres.close());
+  const { DATABASE_URL } = await startDatabase();
   const DATA_DIR = createDataFolder();
-  const variables = { DATA_DIR, DATABASE_URL: await postgres.createDatabase(), SECRET: 'shared' };
+  const variables = { DATA_DIR, DATABASE_URL, SECRET: 'shared' };
   const first = await start(variables);
   const second = await start(variables);
 
@@ -252,4 +296,99 @@ it('runs two instances on PostgreSQL, and forgets copies at logout', SLOW, async
   await ada.request.post('/api/session', { data: { user: 'Ada' } });
   expect((await ada.request.delete(`${api}/${id}`)).status()).toBe(204);
   expect(await listed()).toEqual([]);
+});
+
+it('D49: moves from files to two instances while a device is offline', SLOW, async () => {
+  const DATA_DIR = createDataFolder();
+  const [{ origin, stop }, { DATABASE_URL }] = await Promise.all([
+    start({ DATA_DIR }),
+    startDatabase(),
+  ]);
+  const ada = await logIn(origin, 'Ada');
+  const network = await controlNetwork(ada);
+  const link = await createBoard(ada, 'Plan');
+  await ada.goto(link);
+  await shows(ada, 'Connected');
+  const rollbacks = await watchRollbacks(ada);
+
+  // Ada edits offline, and misses a card that only the folder has.
+  await network.disconnect();
+  await click(ada, 'Add a card');
+  await changeTitle(ada, 'Written offline');
+  await ada.request.post(`/api${link}/cards`, { data: { title: 'Before the move' } });
+  await shows(ada, 'Offline');
+  await stop('SIGTERM');
+
+  const variables = { DATA_DIR, DATABASE_URL };
+  const options = { cwd: root, env: { ...process.env, ...variables }, timeout: 60_000 };
+  const { stdout } = await promisify(execFile)(
+    process.execPath,
+    ['examples/boards/import.mjs'],
+    options,
+  );
+  expect(stdout).toContain('{"copied":1,"existing":[],"damaged":[]}');
+  expect(readdirSync(DATA_DIR)).not.toContain('rooms');
+  await start({ ...variables, PORT: new URL(origin).port });
+  const other = await start(variables);
+
+  // Bob has no copy and comes first, so the other instance opens the room from the database.
+  const bob = await logIn(other.origin, 'Bob');
+  await bob.goto(link);
+  await shows(bob, 'Before the move');
+  const saved = await (await roomOf(bob)).evaluate((room) => room.value);
+  expect(saved).toMatchObject({ owner: 'Ada', title: 'Plan' });
+  expect(await layoutOf(bob)).toHaveLength(5);
+
+  await network.reconnect();
+  await shows(bob, 'Written offline');
+  await shows(ada, 'Before the move');
+  await changeTitle(ada, 'Back online');
+  await shows(bob, 'Back online');
+  expect(await layoutOf(bob)).toHaveLength(6);
+  expect(await layoutOf(ada)).toEqual(await layoutOf(bob));
+  expect(await rollbacks.jsonValue()).toEqual([]);
+});
+
+it('D47: restores a dump into an emptied database while the app runs', SLOW, async () => {
+  const { DATABASE_URL, run } = await startDatabase();
+  const psql = (sql: string) =>
+    run(
+      'psql',
+      ['--no-psqlrc', '--tuples-only', '--single-transaction', '--set=ON_ERROR_STOP=1', '--file=-'],
+      sql,
+    );
+  const { origin, errors } = await start({ DATA_DIR: createDataFolder(), DATABASE_URL });
+  const ada = await logIn(origin, 'Ada');
+  // No device ever has a copy of this board, so only the dump can bring it back.
+  const closed = await createBoard(ada, 'Archive');
+  await ada.request.post(`/api${closed}/cards`, { data: { title: 'Only in the dump' } });
+  const open = await createBoard(ada, 'Plan');
+  await ada.goto(open);
+  await click(ada, 'Add from the backend');
+  await shows(ada, 'From the backend');
+  const rollbacks = await watchRollbacks(ada);
+  const openRooms = async () => Number((await psql('select count(*) from doyen.claims')).stdout);
+  await expect.poll(openRooms, { ...PATIENTLY, interval: 250 }).toBe(1);
+  const dump = await run('pg_dump');
+
+  // The server runs into the missing tables, and must leave them to the restore.
+  for (const table of ['entries', 'records', 'claims', 'instances']) {
+    // Dropping them all in one statement could deadlock with a query that uses two of them.
+    await psql(`drop table doyen.${table}`);
+  }
+  await psql('drop schema doyen; drop table boards');
+  await changeTitle(ada, 'Written meanwhile');
+  await expect.poll(() => errors.join(''), PATIENTLY).toContain('does not create its tables again');
+  expect(await (await ada.request.get('/healthz')).text()).toBe('OK');
+  expect((await psql(dump.stdout)).stderr).toBe('');
+
+  const bob = await logIn(origin, 'Bob');
+  await bob.goto(closed);
+  await shows(bob, 'Only in the dump');
+  await bob.goto(open);
+  await shows(bob, 'Written meanwhile');
+  await shows(bob, 'From the backend');
+  await click(ada, 'Add a card');
+  await shows(bob, 'New card');
+  expect(await rollbacks.jsonValue()).toEqual([]);
 });
