@@ -34,12 +34,15 @@ const READ_ONLY = {
 interface CanvasProps {
   board: Board;
   isReadOnly?: boolean;
-  /** Decides whose drags are shown. A drag is presence, so no action has checked its role. */
-  mayDrag?: (user: string) => boolean;
+  /**
+   * Shows other people's moves only once they drop a card. No action checks a drag, and the `user`
+   * of a presence is not authenticated, so a viewer could otherwise hold cards off the screen.
+   */
+  hasViewers?: boolean;
 }
 
-export function Canvas({ board, isReadOnly, mayDrag = () => true }: CanvasProps) {
-  const flow = useFlow(board, mayDrag);
+export function Canvas({ board, isReadOnly, hasViewers = false }: CanvasProps) {
+  const flow = useFlow(board, hasViewers);
   const { screenToFlowPosition, fitView } = useReactFlow();
   const width = useViewportStore((state) => state.width);
   // A canvas that gets narrower would otherwise leave the cards outside of it.

@@ -2,16 +2,15 @@
 // `name: {}` would crash everyone else's board, so components read presence only through this file.
 import type { Point, Positions } from './model.ts';
 
-type UncheckedEntry = { id: string; user: string; value: Record<string, unknown> };
+type UncheckedEntry = { id: string; value: Record<string, unknown> };
 
 export const MAX_NAME_LENGTH = 24;
 const MAX_COORDINATE = 1_000_000;
 
 /** Copies the fields that the board uses, and replaces each invalid one with a default. */
 export function toPeople(others: readonly UncheckedEntry[]) {
-  return others.map(({ id, user, value: { name, cursor, drag } }) => ({
+  return others.map(({ id, value: { name, cursor, drag } }) => ({
     id,
-    user,
     name: typeof name === 'string' ? name.slice(0, MAX_NAME_LENGTH) : 'Anonymous',
     cursor: toPoint(cursor),
     drag: toPositions(drag),

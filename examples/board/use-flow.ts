@@ -25,7 +25,7 @@ const toNode = (id: string, data: Card): Node => ({
 const toEdge = (id: string, edge: Edge) => ({ id, ...edge });
 
 /** Connects a room to React Flow. Returns the props for `<ReactFlow>`. */
-export function useFlow(board: Board, mayDrag: (user: string) => boolean): ReactFlowProps {
+export function useFlow(board: Board, hasViewers: boolean): ReactFlowProps {
   const { preview, actions, presence } = board;
   const { screenToFlowPosition } = useReactFlow();
   const [local, setLocal] = useState<Locals>({});
@@ -35,10 +35,7 @@ export function useFlow(board: Board, mayDrag: (user: string) => boolean): React
   // Compared by content, or every cursor movement would rerender the canvas.
   const others = usePresence(
     board,
-    (all) =>
-      toPeople(all)
-        .filter(({ user }) => mayDrag(user))
-        .map(({ name, drag }) => ({ name, drag })),
+    (all) => toPeople(hasViewers ? [] : all).map(({ name, drag }) => ({ name, drag })),
     isSame,
   );
   const dragged: Positions = Object.assign({}, ...others.map(({ drag }) => drag), ownDrag);

@@ -57,7 +57,7 @@ function Board({ user, id }: { user: string; id: string }) {
         {(board.error ?? backend.error)?.message}
       </p>
       <ReactFlowProvider>
-        <Canvas board={board} isReadOnly={!isOwner} mayDrag={(other) => other === preview.owner} />
+        <Canvas board={board} isReadOnly={!isOwner} hasViewers />
       </ReactFlowProvider>
     </section>
   );

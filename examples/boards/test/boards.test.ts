@@ -257,15 +257,18 @@ it("survives a viewer's presence of any shape, and ignores his drags", SLOW, asy
     expect(await ada.locator('.cursor').count()).toBe(0);
   }
 
-  // A well-formed drag moves a card only if it comes from the owner.
+  // A well-formed drag moves nothing either, even if Bob's frames name the owner as their user.
+  await bob.evaluate(() => {
+    const { stringify } = JSON;
+    JSON.stringify = (value, ...rest: []) => {
+      const json = stringify(value, ...rest);
+      return value?.type === 'frame' ? json.replace('"Bob"', '"Ada"') : json;
+    };
+  });
   const dragging = { name: {}, cursor: { x: 20, y: 60 }, drag: { idea: { x: 5000, y: 0 } } };
   await forgePresence(dragging, { from: bob, to: ada });
   expect(await ada.textContent('.cursor')).toBe('Anonymous');
   expect(await layoutOf(ada)).toEqual(before);
-  await forgePresence(dragging, { from: ada, to: bob });
-  await expect
-    .poll(() => layoutOf(bob), PATIENTLY)
-    .toContain('Pitch the idea translate(5000px, 0px)');
 });
 
 it('runs two instances on PostgreSQL, and forgets copies at logout', SLOW, async () => {
