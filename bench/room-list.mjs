@@ -1,5 +1,5 @@
-// Lists 10,000 saved rooms, which are copies of one with 30 calls, while a page in this process keeps
-// calling another room of the same server.
+// Lists 10,000 saved rooms, which are copies of one with 30 calls, while a page in this process
+// keeps calling another room of the same server.
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';

@@ -27,8 +27,8 @@ export type ClaimRoom = (request: ClaimRequest) => Promise<Claim | null>;
 export type Wrapper = <T>(operation: () => Promise<T>) => Promise<T>;
 
 /**
- * Returns a claim whose operations wait for their turn in `queue`, and whose store has a deadline. A
- * server whose storage hung would keep answering heartbeats, so its visitors would wait forever.
+ * Returns a claim whose operations wait for their turn in `queue`, and whose store has a deadline.
+ * A server whose storage hung would keep answering heartbeats, so its visitors would wait forever.
  */
 export function limitClaim(claim: Claim, queue: Wrapper, deadline: JournalDeadline): Claim {
   return {

@@ -1,6 +1,8 @@
 import type { Wrapper } from './claim.ts';
 
-/** Decides when one room's work runs, on a platform that does not itself share its time among rooms. */
+/**
+ * Decides when one room's work runs, on a platform that does not itself share its time among rooms.
+ */
 export interface RoomScheduler {
   /** Handles a visitor's message, after the earlier ones of its `owner`. */
   receive(owner: string, handle: () => void): void;

@@ -59,9 +59,9 @@ export interface BaseServerOptions<State, A extends Actions<State>>
   readonly origins?: Origins;
   /**
    * Called when `authorize`, `onChange` or the storage fails, and with a room's other faults: up to five
-   * different ones of each code in a minute. The code `violation` means that a visitor's message was
-   * malformed or too large, and has been dropped.
-   * An error that an action throws goes only to its caller.
+   * different ones of each code in a minute. The code `violation` means that a visitor's message
+   * was malformed or too large, and has been dropped. An error that an action throws goes only to
+   * its caller.
    * @defaultValue `console.error`, with the room's id and name
    */
   readonly onError?: (error: unknown, context: RoomErrorContext) => void;

@@ -1,5 +1,6 @@
-// The most that a room's server parses for a visitor (D33). Parsing cannot be interrupted, and other
-// rooms share the process, so each limit is checked first, and is just above what an honest page sends.
+// The most that a room's server parses for a visitor (D33). Parsing cannot be interrupted, and
+// other rooms share the process, so each limit is checked first, and is just above what an honest
+// page sends.
 import { MAX_WINDOW_BYTES, type TransferKind } from '../protocol/messages.ts';
 import { MAX_COPY_BYTES } from '../protocol/modes/adoption.ts';
 import { MAX_ACTION_BYTES } from '../protocol/snapshot.ts';
@@ -23,13 +24,16 @@ export function admitsVisitorPart({ kind, total, sources }: Part, isUsed: boolea
   const limit = (MAX_VISITOR_TRANSFER_BYTES[kind] ?? 0) + ENVELOPE_BYTES;
   if (total > limit)
     throw new RangeError(`a transfer of "${kind}" is too large: the limit is ${limit} bytes`);
-  // This is no violation, because the room may have asked for the copy just before it adopted another.
+  // This is no violation, because the room may have asked for the copy just before it adopted
+  // another.
   return kind !== 'fetched' || !isUsed;
 }
 
 /** The largest honest packet is a promise that lists the voters of a very large room. */
 const MAX_VISITOR_PACKET_BYTES = 256 * 1024;
-/** A window ends with the call that overflows it. In a replay, that call can also carry an error. */
+/**
+ * A window ends with the call that overflows it. In a replay, that call can also carry an error.
+ */
 const LARGEST_CALLS_BYTES = MAX_WINDOW_BYTES + MAX_ACTION_BYTES;
 const LARGEST_REPLAY_BYTES = LARGEST_CALLS_BYTES + MAX_ACTION_BYTES;
 const MAX_VISITOR_TRANSFER_BYTES: Partial<Record<TransferKind, number>> = {

@@ -1,8 +1,8 @@
 // Caches what has been computed about an immutable object or array, on the object itself.
 //
-// A WeakMap would be the usual way, but all rooms in a process would share it. V8 gives objects only
-// about two million different hashes, so a WeakMap with more keys than that all but stops. A private
-// field needs no table, and is just as invisible to the application.
+// A WeakMap would be the usual way, but all rooms in a process would share it. V8 gives objects
+// only about two million different hashes, so a WeakMap with more keys than that all but stops. A
+// private field needs no table, and is just as invisible to the application.
 
 /** Each field is `undefined` until it has been computed. */
 export interface Memo {
@@ -45,7 +45,9 @@ function addMemo(container: object): Memo {
   return memo;
 }
 
-/** When a base class's constructor returns an object, the subclass adds its fields to that object. */
+/**
+ * When a base class's constructor returns an object, the subclass adds its fields to that object.
+ */
 class ExistingObject {
   constructor(object: object) {
     // biome-ignore lint/correctness/noConstructorReturn: this is the purpose of the class.

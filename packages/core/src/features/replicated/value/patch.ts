@@ -30,7 +30,8 @@ export type Drafts = Set<JsonObject>;
  * Returns a patched value that shares its unchanged parts with `value`, which is not modified.
  *
  * @param patch - A {@link Patch}, which may come from an untrusted source.
- * @param drafts - From {@link withDrafts}. These objects are modified instead of being copied again.
+ * @param drafts - From {@link withDrafts}. These objects are modified instead of being copied
+ * again.
  * @throws TypeError if the patch is malformed, a path does not exist, or a range is out of bounds.
  */
 export function applyPatch(value: Json | undefined, patch: Json, drafts?: Drafts): Json {

@@ -1,5 +1,5 @@
-// The copy that a visitor offers to an unused room's server (D23). Unlike every other snapshot that the
-// server holds, it has not come from the server's own actions, so nothing has bounded it yet.
+// The copy that a visitor offers to an unused room's server (D23). Unlike every other snapshot that
+// the server holds, it has not come from the server's own actions, so nothing has bounded it yet.
 import { sizeOf } from '../../value/json.ts';
 import { MAX_TIMERS } from '../actions.ts';
 import { MAX_CALLER_RECORDS, MAX_RETIRED_GROUPS } from '../callers.ts';
@@ -20,7 +20,8 @@ export function checkCopy({ snapshot, deltas }: Update): void {
   // Each delta can copy the whole state, and all of them would be applied in one task.
   if (deltas.length > 0) throw new RangeError('a copy has deltas');
   if (!snapshot) return;
-  // The message's length does not settle this, because a number such as 1e20 grows when it is saved.
+  // The message's length does not settle this, because a number such as 1e20 grows when it is
+  // saved.
   checkLimit('bytes', sizeOf(snapshot), MAX_COPY_BYTES);
   checkLimit('bytes in its value', sizeOf(snapshot.value), MAX_STATE_BYTES);
   // Steps trim these lists one item at a time, which takes minutes if they are far too long.
