@@ -469,7 +469,7 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 4,
     edits: [
       [SERVER, 'head?.stake === 0', 'true'],
-      [SERVER, 'head.stake > 0 || !header ||', '!header || header.stake <= head.stake ||'],
+      [SERVER, 'return head.stake === 0 &&', 'return (header?.stake ?? 0) > head.stake &&'],
     ],
   },
   {
