@@ -78,12 +78,12 @@ test("D46: a room's task does not wait behind a member who floods another room",
   expect(handled.indexOf('task')).toBeLessThan(5);
 });
 
-test('D7d: a flood of WebSocket pings ends its connection, even before a ticket', async (context) => {
+test('D7d: a flood of WebSocket pongs ends its connection, even before a ticket', async (context) => {
   const site = await startServer(context);
   const { socket, code } = await site.intrude([]);
   socket.ping();
   await once(socket, 'pong');
-  for (const _ of range(1000)) socket.ping();
+  for (const _ of range(1000)) socket.pong();
   expect(await code).toBe(1006);
 });
 
