@@ -24,18 +24,37 @@ export interface ClaimRequest {
 export type ClaimRoom = (request: ClaimRequest) => Promise<Claim | null>;
 
 /** Runs a storage operation, for example with a deadline. */
-export type Wrapper = <T>(operation: () => Promise<T>) => Promise<T>;
+type Wrapper = <T>(operation: () => Promise<T>) => Promise<T>;
+
+/** The queues in which a room's storage operations wait for their turn. Neither needs a `this`. */
+export interface StorageQueues {
+  readonly useStorage: Wrapper;
+  /** For an operation that may take much longer than usual. */
+  readonly useSlowStorage: Wrapper;
+}
+
+/** For a room that has its storage to itself. */
+export const NO_QUEUES: StorageQueues = {
+  useStorage: (operation) => operation(),
+  useSlowStorage: (operation) => operation(),
+};
 
 /**
- * Returns a claim whose operations wait for their turn in `queue`, and whose store has a deadline.
- * A server whose storage hung would keep answering heartbeats, so its visitors would wait forever.
+ * Returns a claim whose operations wait for their turn, and whose store then has a deadline. A
+ * server whose storage hung would keep answering heartbeats, so its visitors would wait forever.
  */
-export function limitClaim(claim: Claim, queue: Wrapper, deadline: JournalDeadline): Claim {
+export function limitClaim(claim: Claim, queues: StorageQueues, deadline: JournalDeadline): Claim {
+  const { useStorage, useSlowStorage } = queues;
+  const timed = wrapStore(claim.store, (operation) => deadline.watch(operation()));
+  const { read, write } = wrapStore(timed, useStorage);
+  const { journal } = wrapStore(timed, (operation) =>
+    deadline.isExtended ? useSlowStorage(operation) : useStorage(operation),
+  );
   return {
-    store: wrapStore(claim.store, (operation) => queue(() => deadline.watch(operation()))),
-    verify: () => queue(() => claim.verify()),
-    erase: () => queue(() => claim.erase()),
-    release: () => queue(() => claim.release()),
+    store: { read, write, journal },
+    verify: () => useStorage(() => claim.verify()),
+    erase: () => useStorage(() => claim.erase()),
+    release: () => useStorage(() => claim.release()),
   };
 }
 

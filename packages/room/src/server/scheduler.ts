@@ -1,15 +1,13 @@
-import type { Wrapper } from './claim.ts';
+import type { StorageQueues } from './claim.ts';
 
 /**
  * Decides when one room's work runs, on a platform that does not itself share its time among rooms.
  */
-export interface RoomScheduler {
+export interface RoomScheduler extends StorageQueues {
   /** Handles a visitor's message, after the earlier ones of its `owner`. */
   receive(owner: string, handle: () => void): void;
   /** Runs one of the room's own tasks, such as a step of actions or a timer. Needs no `this`. */
   readonly schedule: (task: () => void) => void;
   /** Runs all the steps that open the room for a visitor of `owner`. */
   open<T>(owner: string, work: () => Promise<T>): Promise<T>;
-  /** Runs one operation on the room's storage. Needs no `this`. */
-  readonly useStorage: Wrapper;
 }
