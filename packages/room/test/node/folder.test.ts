@@ -2,7 +2,8 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { roomIdOf } from '@doyen/core/internal';
-import { type TestContext, test } from 'vitest';
+import { type TestContext, test, vi } from 'vitest';
+import { FolderStorage } from '../../src/node/folder.ts';
 import { createRoomServer } from '../../src/node/index.ts';
 import { createFolder, SOON, visitorsOf } from '../server/site.ts';
 import { prepareProgram } from './process.ts';
@@ -81,4 +82,18 @@ test.concurrent("D5: one room's damaged file closes only that room, and is left 
   await sleep(500);
   waiting.abort();
   expect([await refused, readFileSync(file, 'utf8')]).toEqual(['never shown', damaged]);
+});
+
+test.concurrent('D40: a room is released only after its last write, and takes no other', async (context) => {
+  const { expect } = context;
+  const user = { operation: 'createRoomServer()', isClosing: vi.fn(), onError: vi.fn() } as const;
+  const storage = new FolderStorage(createFolder(context), user);
+  context.onTestFinished(() => storage.close());
+  const request = { cluster: 'list', deadline: { timeoutMs: 5000 }, onLost: vi.fn() };
+  const claim = await storage.claim(roomIdOf('list'), request);
+  const journal = claim.store.journal('key');
+  const writing = journal.append('last');
+  await claim.release();
+  expect(await Promise.race([writing, sleep(0)])).toEqual(['last']);
+  await expect(journal.append('late')).rejects.toThrow('given up');
 });
