@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import { FaultWarnings } from '@doyen/core/internal';
 import { REFUSED_ORIGIN } from '../server/arrival.ts';
 import { NO_ROOM, reporterOf } from '../server/options.ts';
@@ -31,12 +32,11 @@ export class ErrorLog {
   }
 
   #reportOnce(error: unknown, context: typeof NO_ROOM): void {
-    if (!(error instanceof Error)) return this.#report(error, context);
     const { code, message } = Object(error);
     // These quote the request, so anyone could make each of them different.
     const isRefusal = code === REFUSED_ORIGIN || code === REFUSED_REQUEST;
     if (isRefusal && !this.#refusals.admit({ code, message }, performance.now())) return;
-    const key = `${message} ${code}`;
+    const key = error instanceof Error ? `${message} ${code}` : inspect(error);
     const rooms = this.#reported.get(key) ?? new Set();
     if (rooms.has(context.room) || rooms.size >= MAX_REPORTED_ROOMS) return;
     this.#reported.set(key, rooms.add(context.room));

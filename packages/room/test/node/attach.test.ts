@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
-import type { Duplex } from 'node:stream';
+import { Duplex } from 'node:stream';
 import { createSignalingServer } from '@doyen/signaling/node';
 import pg from 'pg';
 import { createServer as createVite } from 'vite';
@@ -113,6 +113,22 @@ test.for([
     await expect.poll(() => rooms.stats().sockets, SOON).toBe(0);
   },
 );
+
+test('D35: a client that has given up is not blamed on another listener', async (context) => {
+  const { http, onError, dial } = await setUp(context);
+  // Like a TLS socket, this one ends its own side once the client has.
+  const socket = new Duplex({ allowHalfOpen: false, read: vi.fn(), write: vi.fn() });
+  socket.resume().push(null);
+  await once(socket, 'close');
+  http.emit('upgrade', { url: '/rooms/list', headers: {}, socket }, socket, Buffer.alloc(0));
+  expect([await dial('/rooms/list'), onError.mock.calls]).toEqual(['open', []]);
+});
+
+test('D34: a repeated error is reported once per period, even if it is not an Error', async (context) => {
+  const site = await setUp(context, { authorize: () => Promise.reject({ message: 'Down' }) });
+  for (let count = 0; count < 10; count++) await knock(site, {});
+  expect([1, 2]).toContain(site.onError.mock.calls.length);
+});
 
 test('D35: sockets for unknown paths are reported at a bounded rate, also beside another listener', async (context) => {
   const { http, dial, onError } = await setUp(context);
