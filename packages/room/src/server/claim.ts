@@ -1,5 +1,5 @@
 import type { JournalDeadline } from '@doyen/core/internal';
-import type { Store } from '@doyen/core/store';
+import type { Journal, Store } from '@doyen/core/store';
 
 /** The exclusive use of one room's storage. Once it is lost, no write succeeds. */
 export interface Claim {
@@ -29,14 +29,14 @@ type Wrapper = <T>(operation: () => Promise<T>) => Promise<T>;
 /** The queues in which a room's storage operations wait for their turn. Neither needs a `this`. */
 export interface StorageQueues {
   readonly useStorage: Wrapper;
-  /** For an operation that may take much longer than usual. */
-  readonly useSlowStorage: Wrapper;
+  /** An additional queue for reading a whole journal, which can take much longer than the rest. */
+  readonly loadJournal: Wrapper;
 }
 
 /** For a room that has its storage to itself. */
 export const NO_QUEUES: StorageQueues = {
   useStorage: (operation) => operation(),
-  useSlowStorage: (operation) => operation(),
+  loadJournal: (operation) => operation(),
 };
 
 /**
@@ -44,14 +44,24 @@ export const NO_QUEUES: StorageQueues = {
  * server whose storage hung would keep answering heartbeats, so its visitors would wait forever.
  */
 export function limitClaim(claim: Claim, queues: StorageQueues, deadline: JournalDeadline): Claim {
-  const { useStorage, useSlowStorage } = queues;
-  const timed = wrapStore(claim.store, (operation) => deadline.watch(operation()));
-  const { read, write } = wrapStore(timed, useStorage);
-  const { journal } = wrapStore(timed, (operation) =>
-    deadline.isExtended ? useSlowStorage(operation) : useStorage(operation),
+  const { useStorage, loadJournal } = queues;
+  const store = wrapStore(claim.store, (operation) =>
+    useStorage(() => deadline.watch(operation())),
   );
+  function openJournal(key: string): Journal {
+    const journal = store.journal(key);
+    function read(): Promise<string[]> {
+      const { isExtended, timeoutMs } = deadline;
+      return loadJournal(() => {
+        // The extension could otherwise run out in the queue, and every attempt would start at 5 s.
+        if (isExtended) deadline.extend(timeoutMs);
+        return journal.read();
+      });
+    }
+    return { ...journal, read };
+  }
   return {
-    store: { read, write, journal },
+    store: { ...store, journal: openJournal },
     verify: () => useStorage(() => claim.verify()),
     erase: () => useStorage(() => claim.erase()),
     release: () => useStorage(() => claim.release()),

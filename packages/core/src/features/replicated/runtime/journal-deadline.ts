@@ -28,9 +28,15 @@ export class JournalDeadline {
       // This goes by the time and not by the error, because the storage may report the timeout
       // first.
       const elapsedMs = this.#clock.now() - startedAt + TIMER_ERROR_MS;
-      if (!hasSucceeded && elapsedMs >= timeoutMs) this.#extend(2 * timeoutMs);
-      else if (elapsedMs >= FIRST_TIMEOUT_MS) this.#extend(timeoutMs);
+      if (!hasSucceeded && elapsedMs >= timeoutMs) this.extend(2 * timeoutMs);
+      else if (elapsedMs >= FIRST_TIMEOUT_MS) this.extend(timeoutMs);
     }
+  }
+
+  /** Sets the limit for the next minute. */
+  extend(timeoutMs: number): void {
+    this.#extendedMs = Math.min(timeoutMs, MAX_JOURNAL_TIMEOUT_MS);
+    this.#extendedUntil = this.#clock.now() + EXTENSION_MS;
   }
 
   /** The limit for an operation that starts now. */
@@ -40,11 +46,6 @@ export class JournalDeadline {
 
   get isExtended(): boolean {
     return this.#clock.now() < this.#extendedUntil;
-  }
-
-  #extend(timeoutMs: number): void {
-    this.#extendedMs = Math.min(timeoutMs, MAX_JOURNAL_TIMEOUT_MS);
-    this.#extendedUntil = this.#clock.now() + EXTENSION_MS;
   }
 }
 
