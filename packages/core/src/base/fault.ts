@@ -45,8 +45,9 @@
  *   newer `version`. Check that the server is reachable and up to date.
  * - `members-untrusted`: this page uses `signaling`, so peers can forge its calls, although the room's server expects to know who called.
  *   Remove `signaling` if actions check roles, and otherwise set `trustMembers: true` on the server.
- * - `copy-too-large`: an unused room's server has refused a device's copy of more than 6 MiB, so only its
- *   logged calls are replayed. Return less from actions, because a copy includes undelivered results.
+ * - `copy-too-large`: an unused room's server has refused a device's copy of more than 6 MiB, so
+ *   only its logged calls are replayed. Return less from actions, because a copy includes
+ *   undelivered results.
  *
  * Browser:
  * - `no-web-locks`: Web Locks are unavailable, so failover after a crash takes seconds. Serve the page over HTTPS.
