@@ -90,7 +90,8 @@ test('D7d: a flood of WebSocket pongs ends its connection, even before a ticket'
 test('D7d: thousands of tiny messages in one read are not all queued', async (context) => {
   const site = await startServer(context);
   const { socket, code } = await knock(site, { token: 'eve', user: 'eve' });
-  for (const _ of range(3000)) socket.send('');
+  // One write makes them arrive together. Each is an empty, masked text frame (RFC 6455).
+  Object(socket)._socket.write(Buffer.from('818000000000'.repeat(3000), 'hex'));
   expect(await code).toBe(4429);
 });
 
