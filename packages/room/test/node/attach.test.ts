@@ -114,6 +114,19 @@ test.for([
   },
 );
 
+test("D35: a second server on the same path is named, but an app's traffic counter is no conflict", async (context) => {
+  const { http, onError, dial } = await setUp(context);
+  http.on('connection', (socket) => socket.on('data', vi.fn()));
+  expect([await dial('/rooms/list'), onError.mock.calls]).toEqual(['open', []]);
+  const second = createRoomServer({ ...LIST, directory: createFolder(context), onError });
+  context.onTestFinished(() => second.close());
+  second.attach(http);
+  // This waits for the second folder's lock.
+  await second.read(roomIdOf('list'));
+  await dial('/rooms/list');
+  await expect.poll(() => String(onError.mock.calls), SOON).toContain('another createRoomServer()');
+});
+
 test('D35: a client that has given up is not blamed on another listener', async (context) => {
   const { http, onError, dial } = await setUp(context);
   // Like a TLS socket, this one ends its own side once the client has.
