@@ -1,8 +1,8 @@
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import type { Page } from 'playwright-core';
@@ -22,12 +22,13 @@ let root: string;
 let vite: ViteDevServer;
 let browser: ChromiumFixture;
 const warnings: string[] = [];
+/** Emits a file's name once Vite has worked out which modules its change affects. */
+const updates = new EventEmitter();
 
 const IMPORT = `import { shared } from '@doyen/core/shared';`;
 /** What the socket snippets assume. This `render()` collects the messages. */
 const LISTENING = `const button = document.body, refetch = () => render('gap');
   const render = (message) => { rendered = [...(rendered ?? []), message]; };`;
-const write = (file: string, text: string) => writeFile(join(root, file), text);
 const output = (tab: Page) => expect.poll(() => tab.evaluate(() => rendered), EVENTUALLY);
 
 beforeAll(async () => {
@@ -36,8 +37,8 @@ beforeAll(async () => {
   const outfile = join(root, 'doyen.js');
   const entry = fileURLToPath(new URL('../../../src/features/shared/index.ts', import.meta.url));
   await build({ entryPoints: [entry], bundle: true, format: 'esm', outfile });
-  await write(
-    'index.html',
+  await writeFile(
+    join(root, 'index.html'),
     '<!doctype html><script>var rendered, render = (value) => { rendered = value; };</script>',
   );
   vite = await createServer({
@@ -45,6 +46,7 @@ beforeAll(async () => {
     configFile: false,
     logLevel: 'silent',
     resolve: { alias: { '@doyen/core/shared': outfile } },
+    plugins: [{ name: 'updates', hotUpdate: ({ file }) => void updates.emit(basename(file)) }],
     optimizeDeps: { noDiscovery: true },
     // The watcher would otherwise drop an edit that closely follows another.
     server: {
@@ -68,6 +70,14 @@ afterAll(async () => {
   await vite?.close();
   await rm(root, { recursive: true, force: true });
 });
+
+/**
+ * Writes a file, and waits until Vite has noticed. If a page imported a new file before the watcher
+ * reported it, Vite would take the report for an edit, and reload the page.
+ */
+async function write(file: string, text: string): Promise<void> {
+  await Promise.all([once(updates, file), writeFile(join(root, file), text)]);
+}
 
 /** A full page reload would not import `file` again, so it cannot pass for a hot reload. */
 async function open(file: string): Promise<Page> {
