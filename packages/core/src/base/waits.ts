@@ -36,3 +36,9 @@ export const GREETING_MS: number = 10_000;
 
 /** The longest delay before redialing an unreachable server. Until then, each side leads by itself. */
 export const MAX_REDIAL_MS = 2000;
+
+/**
+ * How long the first reply over a link that has rested may take. This lets a phone's radio wake up,
+ * and still leaves time to replace a dead socket before the page carries on alone (R11).
+ */
+export const WAKE_REPLY_MS = 2500;

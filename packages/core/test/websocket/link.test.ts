@@ -20,7 +20,12 @@ it('W8: a closing link stops flushing once the peer disconnects', async () => {
       timers.push(callback);
       return () => undefined;
     },
-    events: { up: () => undefined, message: () => undefined, down: () => undefined },
+    events: {
+      up: () => undefined,
+      message: () => undefined,
+      overdue: () => undefined,
+      down: () => undefined,
+    },
   });
   const data = JSON.stringify({ v: 1, cluster: 'orders', id: 'bob', instance: 'bob-1' });
   socket.dispatchEvent(new MessageEvent('message', { data }));

@@ -74,6 +74,13 @@ export class SimNet {
     this.#network.reconnect(one, two);
   }
 
+  /** @internal Silently breaks the current link, as a NAT does when it forgets a connection. */
+  sever(one: string, two: string): void {
+    this.#check(one, two);
+    this.#act(`sever ${one} -- ${two}`);
+    this.#network.sever(one, two);
+  }
+
   /** Ends all cuts, partitions and stalls. */
   heal(): void {
     this.#act('heal');

@@ -113,8 +113,8 @@ export class TransferPeer {
     for (const [kind, { upload }] of this.#outgoing)
       if (upload && env.isDue(upload.movedAt + ABANDON_MS)) this.#end(kind);
     for (const [kind, { movedAt }] of this.downloads)
-      if (env.now() >= movedAt + ABANDON_MS) this.downloads.delete(kind);
-    if (env.now() >= this.#movedAt + SOURCE_MS) this.#sources = [];
+      if (env.isDue(movedAt + ABANDON_MS)) this.downloads.delete(kind);
+    if (this.#sources.length > 0 && env.isDue(this.#movedAt + SOURCE_MS)) this.#sources = [];
     for (const [kind, each] of this.#outgoing) {
       // The later messages wait too, or a step could overtake the input that it should refer to.
       if (!each.encoded && !this.#listener.admitUpload(each.bytes)) break;
