@@ -6,7 +6,13 @@ beforeEach(() => {
   vi.useFakeTimers();
   // Its messages would arrive in real time.
   vi.stubGlobal('MessageChannel', undefined);
-  vi.spyOn(Math, 'random').mockImplementation(seededRandom(1, 0));
+  const random = seededRandom(1, 0);
+  vi.spyOn(Math, 'random').mockImplementation(random);
+  // A node takes its id and the phase of its heartbeats from here, and the times depend on both.
+  vi.spyOn(crypto, 'getRandomValues').mockImplementation((words) => {
+    (words as Uint32Array).set([random() * 2 ** 32]);
+    return words;
+  });
 });
 
 afterEach(() => {
