@@ -11,10 +11,22 @@ export function requireLogins(server: SimNode, userOf: (id: string) => string | 
   const { machine } = driverOf(server);
   const linkUp = machine.linkUp.bind(machine);
   machine.linkUp = (peer, cost, readRoute) => {
-    const user = userOf(peer.slice(0, peer.lastIndexOf('#')));
+    const user = userOf(idOf(peer));
     linkUp(peer, cost, readRoute, user && instancePrefixOf(user));
   };
 }
+
+/** Gives a page that has just started free links to its sibling tabs, as `broadcastChannel()` does. */
+export function linkSiblingsLocally(page: SimNode, deviceOf: (id: string) => unknown): void {
+  const { machine } = driverOf(page);
+  const linkUp = machine.linkUp.bind(machine);
+  machine.linkUp = (peer, cost, ...details) => {
+    const isSibling = deviceOf(idOf(peer)) === deviceOf(page.id);
+    linkUp(peer, isSibling ? 0 : cost, ...details);
+  };
+}
+
+const idOf = (peer: string): string => peer.slice(0, peer.lastIndexOf('#'));
 
 /**
  * Links pages only to the server and to the tabs of their own device, as without `signaling`, also after a

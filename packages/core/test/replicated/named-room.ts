@@ -4,7 +4,7 @@ import { openAsRoom } from '../../src/features/replicated/open-as-room.ts';
 import { instancePrefixOf } from '../../src/features/replicated/protocol/users.ts';
 import { MemoryJournals } from '../../src/store/memory-journal.ts';
 import { simulate } from '../../src/testing/index.ts';
-import { removeSignaling, requireLogins } from './logins.ts';
+import { linkSiblingsLocally, removeSignaling, requireLogins } from './logins.ts';
 import { drive } from './room.ts';
 
 export interface NamedRoomOptions {
@@ -37,6 +37,8 @@ export function namedRoom(options: NamedRoomOptions = {}) {
     const prefix = hasPrefix && !isServer && { instancePrefix: instancePrefixOf(user) };
     const node = sim.ids.includes(id) ? sim.restart(id) : sim.add(id, { device: user, ...prefix });
     unlink();
+    linkSiblingsLocally(node, userOf);
+    if (hasSignaling && !isServer) node.engine.keepHeartbeats?.();
     if (isServer && !options.trustMembers)
       requireLogins(node, (page) => (page === 'guest' ? undefined : userOf(page)));
     const disk = (hasCopy && disks[user]) || new MemoryJournals();
@@ -53,6 +55,7 @@ export function namedRoom(options: NamedRoomOptions = {}) {
           list.push(entry);
         },
         addLater: (_, item: string, call: ActionContext) => call.after(500, 'add', item),
+        addIn: (_, ms: number, call: ActionContext) => call.after(ms, 'add', `after ${ms} ms`),
         read: (_, { bytes = 0 }: { bytes?: number; padding?: string }) => 'x'.repeat(bytes),
         online: (_, __: undefined, call: ActionContext) => call.online,
       },

@@ -160,7 +160,7 @@ export class Application {
     const world = this.#world;
     if (world.phase === 'quiet' || this.node.hasEnded) return;
     const write = world.has('renaming') ? 'rename' : 'add';
-    for (let burst = this.isIdle ? 0 : world.pick([1, 1, 3]); burst > 0; burst--)
+    for (let burst = this.isIdle || world.isLull ? 0 : world.pick([1, 1, 3]); burst > 0; burst--)
       void this.call(world.pick(['add', 'add', write, 'buy', 'buy', 'read', 'fail']));
     world.later(this.node, world.between(10, this.gapMs), () => this.#work());
   }

@@ -36,6 +36,7 @@ export class History {
     rejected: 0,
     restored: 0,
     orphaned: 0,
+    rests: 0,
     truncated: 0,
   };
   readonly observers: Observer[] = [];

@@ -15,6 +15,46 @@ export const chaos =
     }
   };
 
+/** Each fault hits a room that rests or is about to, and may go unnoticed for minutes. */
+export const lulls = (faults: readonly Fault[]) => async (world: World) => {
+  for (let count = 0; count < 5; count++) {
+    world.isLull = true;
+    if (world.has('named') && (count === 0 || world.chance(0.7))) await world.expectRest();
+    await world.run(0, 20_000);
+    FAULTS[world.pick(faults)](world);
+    await world.run(0, world.pick([100, 5000, 40_000, 150_000]));
+    world.isLull = false;
+    await chaos(faults, [300, 8000], world.between(0, 2))(world);
+    await startStep(world);
+    await world.run(0, 10_000);
+    for (const remedy of ['heal', 'wake', 'revive'] as const) FAULTS[remedy](world);
+  }
+};
+
+/** Sockets die silently during a rest. The server can be reached, so no page may fork (M26d). */
+export async function deadSockets(world: World): Promise<void> {
+  const { sim, history } = world;
+  sim.net.latency(
+    world.pick([
+      [5, 30],
+      [140, 150],
+    ]),
+  );
+  const isForked = () => world.running.some(({ state }) => state?.status === 'provisional');
+  for (let count = 0; count < 4; count++) {
+    world.isLull = true;
+    if (world.chance(0.5)) FAULTS[world.pick(['sibling', 'resign'])](world);
+    await world.expectRest();
+    await world.run(0, 20_000);
+    for (const id of allBut(world, [SERVER_ID]))
+      if (world.chance(0.6)) sim.net.sever(id, SERVER_ID);
+    await world.runUntil(isForked, world.between(0, 25_000));
+    world.isLull = false;
+    await world.runUntil(isForked, 30_000);
+    history.check(!isForked(), 'forked', 'a page carried on alone because its socket had died');
+  }
+}
+
 /** A page loses its connection and ends while its calls wait. The others carry on before its device returns. */
 export async function endsWhileWaiting(world: World): Promise<void> {
   const { sim } = world;

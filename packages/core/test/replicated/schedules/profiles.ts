@@ -3,6 +3,7 @@ import {
   briefSplit,
   busyMinority,
   chaos,
+  deadSockets,
   endsWhileWaiting,
   frozenTab,
   interruptedMerges,
@@ -10,6 +11,7 @@ import {
   longTail,
   loseLaptop,
   lostReplays,
+  lulls,
   meetingInOutage,
   nights,
   oneAtATime,
@@ -91,6 +93,7 @@ const disks = {
   ...served,
   play: chaos(['disk', 'disk', 'deploy', 'deploy', 'reload'], [100, 8000]),
 };
+const quiet = { ...served, play: lulls([...PAGES, ...PARTITIONS, ...OUTAGES, 'cut', 'reconnect']) };
 const withNames = (profile: Profile, ...traits: Trait[]): Profile => ({
   ...profile,
   traits: [...served.traits, 'named', ...traits],
@@ -238,6 +241,7 @@ export const PROFILES = {
     traits: ['forking', 'server', 'renaming'],
     play: endsWhileWaiting,
   },
+  'server-lulls': quiet,
   'server-disks': disks,
   'server-selective': { ...served, traits: ['forking', 'server', 'selective', 'impatient'] },
   'server-slow': { ...served, traits: ['forking', 'server', 'chunked', 'slow'] },
@@ -246,6 +250,8 @@ export const PROFILES = {
   named: withNames(served),
   'named-outages': withNames(outages),
   'named-waiting': withNames({ ...served, play: endsWhileWaiting }, 'renaming'),
+  'named-lulls': withNames(quiet),
+  'named-dead-sockets': withNames({ ...served, play: deadSockets }),
   'named-disks': withNames(disks),
   'named-selective': withNames(served, 'selective', 'impatient'),
   'named-slow': withNames(served, 'chunked', 'slow'),

@@ -34,6 +34,7 @@ export async function runSchedule(
     // With a tiny caller table, R8 could rightly reject the final calls.
     build.limits.records = Infinity;
     await checkOutcome(world);
+    if (world.has('named')) await world.expectRest();
   } catch (error) {
     if (violations.length === 0) violations.push(`exception: ${(error as Error).stack}`);
   }

@@ -5,7 +5,7 @@ import { highestId, oldestNode, quorum } from '../../../src/index.ts';
 import type { MemoryJournals } from '../../../src/store/memory-journal.ts';
 import { type SimNode, type Simulation, simulate } from '../../../src/testing/index.ts';
 import { between, seededRandom } from '../../../src/testing/simulator/sim-random.ts';
-import { removeSignaling, requireLogins } from '../logins.ts';
+import { linkSiblingsLocally, removeSignaling, requireLogins } from '../logins.ts';
 import type { Mode } from '../room.ts';
 import { Application } from './application.ts';
 import type { Build } from './build.ts';
@@ -79,6 +79,8 @@ export class World {
   script: Script | null = null;
   /** The last node that a lying election has told to lead. */
   pretender: string | null = null;
+  /** While this is set, applications make no calls of their own. */
+  isLull = false;
   areDisksFailing = false;
   hasWiped = false;
   executionCount = 0;
@@ -109,6 +111,7 @@ export class World {
       ...(profile.mode === 'tabs' ? { engine: 'tabs' } : { election }),
       started: (node) => {
         if (this.has('named') && node.id === SERVER_ID) requireLogins(node, this.#deviceOf);
+        if (this.has('named')) linkSiblingsLocally(node, this.#deviceOf);
         this.applications.push(new Application(this, node));
       },
     });
@@ -143,6 +146,22 @@ export class World {
   async eventually(kind: string, detail: string, isMet: () => boolean): Promise<void> {
     await this.runUntil(isMet, 60_000);
     this.history.check(isMet(), kind, detail);
+  }
+
+  /** Records a violation unless the room comes to rest, so that pages send only keepalives (M26). */
+  async expectRest(): Promise<void> {
+    const { sim, history } = this;
+    const pages = sim.running.filter((id) => id !== SERVER_ID);
+    // Only the server's count is exact, because a tab keeps pinging a sibling that has crashed.
+    const count = () => sim.stats(SERVER_ID).messagesReceived;
+    for (let attempt = 0; attempt < 15; attempt++) {
+      const before = count();
+      await this.run(10_000);
+      if (count() - before > pages.length) continue;
+      history.counts.rests += 1;
+      return;
+    }
+    history.check(false, 'restless', 'the room did not come to rest');
   }
 
   /** Runs a callback on a node's own clock, unless that instance has stopped by then. */
