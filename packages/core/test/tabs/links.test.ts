@@ -304,8 +304,10 @@ describe('links between tabs', () => {
     await linked(one, two);
     const [key] = one.recorder.links;
     const now = performance.now();
-    vi.spyOn(performance, 'now').mockImplementation(() => now + 61_000);
-    one.transport.send(key ?? '', Uint8Array.of(1), 'control');
+    for (let seconds = 1; seconds <= 61; seconds += 2) {
+      vi.spyOn(performance, 'now').mockReturnValue(now + 1000 * seconds);
+      one.transport.send(key ?? '', Uint8Array.of(1), 'control');
+    }
     await one.recorder.until('a new link', () => one.recorder.of('linkUp').length === 2, WITHIN_MS);
     await two.recorder.until('a new link', () => two.recorder.of('linkUp').length === 2, WITHIN_MS);
     expect(one.recorder.of('linkDown')).toEqual([{ type: 'linkDown', peer: key, why: 'failed' }]);
@@ -313,9 +315,14 @@ describe('links between tabs', () => {
     await linked(one, two);
   });
 
-  it('with locks, an idle link stays open', async () => {
-    const [one, two] = [start('a'), start('b')];
+  it.each([
+    ['with', {}],
+    ['without', { locks: null }],
+  ])('B1e: %s locks, an idle link stays open', async (_, options) => {
+    const [one, two] = [start('a', options), start('b', options)];
     await linked(one, two);
+    // The last message before a rest is a pong, which gets no answer.
+    one.transport.send(one.recorder.links[0] ?? '', Uint8Array.of(1), 'control');
     const now = performance.now();
     vi.spyOn(performance, 'now').mockImplementation(() => now + 3_600_000);
     one.transport.send(one.recorder.links[0] ?? '', Uint8Array.of(1), 'control');
