@@ -1,0 +1,105 @@
+// Runs the real page and the real server in virtual time, over sockets with round trips of 300 ms.
+import { roomAt, type ServerSocket } from '@doyen/core/internal';
+import { memoryStore } from '@doyen/core/store';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { joinRoom } from '../src/join-room.ts';
+import { RoomHost } from '../src/server/room-host.ts';
+import type { AnyOptions } from '../src/server/types.ts';
+
+const ONE_WAY_MS = 150;
+const AUTHORIZE_MS = 500;
+const counter = {
+  initial: { count: 0 },
+  actions: { increment: (state: { count: number }) => ++state.count },
+};
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  // Its messages would arrive in real time.
+  vi.stubGlobal('MessageChannel', undefined);
+});
+
+afterEach(() => {
+  vi.useRealTimers();
+  vi.unstubAllGlobals();
+});
+
+async function restedPage() {
+  const nothing = async () => undefined;
+  const claim = { store: memoryStore(), verify: nothing, erase: nothing, release: nothing };
+  const authorize = () => new Promise((resolve) => setTimeout(resolve, AUTHORIZE_MS, true));
+  const host = new RoomHost({ ...counter, authorize } as unknown as AnyOptions, async () => claim);
+  const network = { stalledUntil: 0, sockets: [] as SlowSocket[] };
+
+  class SlowSocket extends EventTarget {
+    readyState = 1;
+    bufferedAmount = 0;
+    isDead = false;
+    readonly #far: ServerSocket = {
+      send: (message) => this.#emit('message', { data: copyOf(message) }),
+      close: (code) => this.#emit('close', { code }),
+    };
+
+    constructor(url: string) {
+      super();
+      network.sockets.push(this);
+      const arrival = { headers: new Headers(), host: 'app.example', address: '192.0.2.1' };
+      // TCP and TLS take a round trip each, before the upgrade is sent.
+      this.#travel(5, () => {
+        host.accept(this.#far, roomAt(url) as string, arrival);
+        this.#emit('open', {});
+      });
+    }
+
+    send(message: unknown): void {
+      const data = copyOf(message);
+      this.#travel(1, () => host.onMessage(this.#far, data));
+    }
+
+    close(code: number): void {
+      this.readyState = 3;
+      this.#travel(1, () => host.onClose(this.#far, code));
+    }
+
+    #emit(type: string, fields: object): void {
+      this.#travel(1, () => this.dispatchEvent(Object.assign(new Event(type), fields)));
+    }
+
+    #travel(trips: number, arrive: () => void): void {
+      const stalledMs = Math.max(0, network.stalledUntil - Date.now());
+      if (!this.isDead) setTimeout(arrive, stalledMs + trips * ONE_WAY_MS);
+    }
+  }
+
+  const server = 'wss://app.example/rooms';
+  const joining = joinRoom({
+    ...counter,
+    cluster: 'a',
+    server,
+    persist: false,
+    WebSocket: SlowSocket,
+  });
+  await vi.advanceTimersByTimeAsync(30_000);
+  const room = await joining;
+  room.node.addEventListener('fault', () => undefined);
+  const statuses = new Set<string>();
+  room.subscribe(() => statuses.add(room.status));
+  return { room, network, statuses };
+}
+
+const copyOf = (message: unknown) =>
+  typeof message === 'string' ? message : (message as Uint8Array).slice().buffer;
+
+it.each(['has died', 'stalls for 3 s'])(
+  'M26d: a call over a rested socket that %s is confirmed within 7 s',
+  async (fault) => {
+    const { room, network, statuses } = await restedPage();
+    if (fault === 'has died') for (const socket of network.sockets) socket.isDead = true;
+    else network.stalledUntil = Date.now() + 3000;
+    const onResult = vi.fn();
+    void room.actions.increment().then(onResult);
+    await vi.advanceTimersByTimeAsync(7000);
+    expect(onResult).toHaveBeenCalledWith(1);
+    expect(statuses).not.toContain('provisional');
+  },
+);
