@@ -1,5 +1,6 @@
 // The CPU time of all of Chromium's processes, with each member in its own browser context. The
-// setups alternate, and each round's room is divided by that round's silent mesh.
+// setups alternate, and each round's room is divided by that round's silent mesh. The room uses
+// `signaling`, so it keeps its heartbeats. quiet.mjs measures rooms that rest.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createSignalingServer } from '@doyen/signaling/node';
 import { spread, table } from './statistics.mjs';

@@ -27,7 +27,7 @@ export async function run({ isSmoke, isSmall }) {
   const rows = Object.keys(SETUPS).map((setup) => ({ setup, percents: [] }));
   try {
     for (let turn = 0; turn < options.runs; turn += 1)
-      for (const { setup, percents } of rows) percents.push(await measure(url, setup, options));
+      for (const { setup, percents } of rows) percents.push(await measureTabs(url, setup, options));
   } finally {
     await signaling.close();
     await site.close();
@@ -43,7 +43,8 @@ export async function run({ isSmoke, isSmall }) {
   );
 }
 
-async function measure(url, setup, { tabCount, settleMs, windowMs }) {
+/** Returns the percentage of a core that a browser uses once every tab has run `setup`. */
+export async function measureTabs(url, setup, { tabCount, settleMs, windowMs }) {
   const browser = await launchBrowser();
   try {
     for (let count = 0; count < tabCount; count += 1) {

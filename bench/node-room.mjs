@@ -1,5 +1,6 @@
-// Rooms on Node, in a folder and in PostgreSQL, beside a Hocuspocus server that stores nothing. Each server is a
-// process of its own, and all clients share this one. bench/README.md describes each measurement.
+// Rooms on Node, in a folder and in PostgreSQL, beside a bare `ws` server that saves to PostgreSQL and a
+// Hocuspocus server that stores nothing. Each server is a process of its own, and all clients share this one.
+// bench/README.md describes each measurement.
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
@@ -7,31 +8,34 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startBalancer } from '../test-support/balancer.mjs';
 import { startPostgres } from '../test-support/brokers/postgres.mjs';
-import { visitDocument, visitRoom } from './node-room/clients.mjs';
-import { startProcess } from './node-room/process.mjs';
+import { visitBare, visitDocument, visitRoom } from './node-room/clients.mjs';
+import { startServer } from './node-room/process.mjs';
 import { row, spread, table } from './statistics.mjs';
 import { until } from './until.mjs';
 
-const FULL = { samples: 3, actions: 200, busyMs: 2000, rooms: 100, restMs: 8000, idleMs: 4000 };
-const SMOKE = { samples: 1, actions: 2, busyMs: 100, rooms: 2, restMs: 0, idleMs: 100 };
+const FULL = { samples: 3, actions: 200, busyMs: 2000, pauses: 3 };
+const SMOKE = { samples: 1, actions: 2, busyMs: 100, pauses: 1 };
 
-/** The latency, throughput, idle cost and pauses of `createRoomServer()`. */
-export async function run({ isSmoke }) {
-  const plan = isSmoke ? SMOKE : FULL;
+/** The latency, throughput and pauses of `createRoomServer()`. */
+export async function run({ isSmoke, isSmall }) {
+  const plan = isSmoke ? SMOKE : { ...FULL, ...(isSmall && { pauses: 1 }) };
   const postgres = await startPostgres();
   const DIRECTORY = mkdtempSync(path.join(os.tmpdir(), 'doyen-node-room-'));
   try {
     const DATABASE_URL = await postgres.createDatabase();
-    const idle = [`% of a core for ${plan.rooms} idle rooms of three`, 'kB per room'];
-    table(['', 'ms per action', 'actions a second in ten rooms', ...idle], []);
-    row(['a folder', ...(await measureCosts({ DIRECTORY }, visitRoom, plan))]);
-    row(['PostgreSQL', ...(await measureCosts({ DATABASE_URL }, visitRoom, plan))]);
-    row(['Hocuspocus', ...(await measureCosts({}, visitDocument, plan))]);
+    table(['', 'ms per action', 'actions a second in ten rooms'], []);
+    for (const [name, env, visit] of [
+      ['a folder', { DIRECTORY }, visitRoom],
+      ['PostgreSQL', { DATABASE_URL }, visitRoom],
+      ['bare `ws` and PostgreSQL', { CONTENDER: 'bare', DATABASE_URL }, visitBare],
+      ['Hocuspocus', { CONTENDER: 'hocuspocus' }, visitDocument],
+    ])
+      row([name, ...(await measureActions(env, visit, plan))]);
     console.log();
     table(['Two instances on PostgreSQL', 'longest pause, in s'], []);
     for (const [name, fault] of Object.entries(FAULTS).slice(0, isSmoke ? 1 : undefined)) {
       const pauses = [];
-      while (pauses.length < plan.samples)
+      while (pauses.length < plan.pauses)
         pauses.push(await measurePause(fault, postgres, { DATABASE_URL }));
       row([name, spread(pauses, 1)]);
     }
@@ -41,9 +45,7 @@ export async function run({ isSmoke }) {
   }
 }
 
-const startServer = (env) => startProcess(new URL('node-room/server.mjs', import.meta.url), env);
-
-async function measureCosts(env, visit, plan) {
+async function measureActions(env, visit, plan) {
   const server = await startServer(env);
   const clients = [];
   async function openRoom(size) {
@@ -65,19 +67,7 @@ async function measureCosts(env, visit, plan) {
       await busy[0].act();
       times.push(performance.now() - startedAt);
     }
-    await Promise.all(clients.splice(0).map((client) => client.leave()));
-    await sleep(plan.restMs);
-    const before = await server.ask('memory');
-    for (let count = 0; count < plan.rooms; count += 1) await openRoom(3);
-    await sleep(plan.restMs);
-    const percents = [];
-    while (percents.length < plan.samples) {
-      const usedMs = await server.ask('cpu');
-      await sleep(plan.idleMs);
-      percents.push((100 * ((await server.ask('cpu')) - usedMs)) / plan.idleMs);
-    }
-    const kbPerRoom = ((await server.ask('memory')) - before) / plan.rooms / 1000;
-    return [spread(times, 1), spread(rates), spread(percents, 1), spread([kbPerRoom])];
+    return [spread(times, 1), spread(rates)];
   } finally {
     await Promise.all(clients.map((client) => client.leave()));
     await server.end();

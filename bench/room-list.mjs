@@ -8,7 +8,7 @@ import { roomIdOf } from '@doyen/room/node';
 import pg from 'pg';
 import { startPostgres } from '../test-support/brokers/postgres.mjs';
 import { visitRoom } from './node-room/clients.mjs';
-import { startProcess } from './node-room/process.mjs';
+import { startServer } from './node-room/process.mjs';
 import { row, spread, table } from './statistics.mjs';
 
 const MODEL = 'model';
@@ -43,7 +43,7 @@ async function copyRows(url, ids) {
 }
 
 async function measure(env, copyModel) {
-  const start = () => startProcess(new URL('node-room/server.mjs', import.meta.url), env);
+  const start = () => startServer(env);
   const first = await start();
   const author = await visitRoom(first.port, MODEL, 'author');
   for (let count = 0; count < 30; count += 1) await author.act();

@@ -17,6 +17,7 @@ const PARTS = [
   'crowd',
   'server',
   'node-room',
+  'quiet',
   'room-list',
   'stalls',
   'replicas',
@@ -35,6 +36,8 @@ const PARTS = [
   'replicated',
   'signaling',
 ];
+/** These wait for minutes and then pass or fail, so they run only when they are named. */
+const LONG_CHECKS = ['hidden-room', 'quiet-object'];
 const BUILD_LIMIT_MS = 120_000;
 
 async function main() {
@@ -44,8 +47,9 @@ async function main() {
   const isSmall = args.includes('--small');
   const seeds = seedRange(args.find((arg) => arg.startsWith('--seeds=')));
   const chosen = args.filter((arg) => !arg.startsWith('--'));
-  const unknown = chosen.find((part) => !PARTS.includes(part));
-  if (unknown) throw new RangeError(`Unknown benchmark "${unknown}". Use ${PARTS.join(', ')}.`);
+  const known = [...PARTS, ...LONG_CHECKS];
+  const unknown = chosen.find((part) => !known.includes(part));
+  if (unknown) throw new RangeError(`Unknown benchmark "${unknown}". Use ${known.join(', ')}.`);
   await build();
   printMachine(args);
   for (const part of chosen.length > 0 ? chosen : PARTS) {

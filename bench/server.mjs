@@ -3,6 +3,7 @@
 // with its own socket, and all of them share this process. bench/README.md describes each measurement.
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { KEEPALIVE_MS, SETTLE_MS } from './quiet/times.mjs';
 import { startEdge } from './server/edge.mjs';
 import { visitMinimal, visitRoom } from './server/visitors.mjs';
 import { median, row, spread, table } from './statistics.mjs';
@@ -10,8 +11,24 @@ import { until } from './until.mjs';
 
 const CONTENDERS = { 'minimal object': visitMinimal, 'durableRoom()': visitRoom };
 const RTT_MS = 100;
-const FULL = { samples: 3, actions: 20, devices: 16, crowd: 30, restMs: 12_000, idleMs: 10_000 };
-const SMOKE = { samples: 1, actions: 2, devices: 2, crowd: 3, restMs: 200, idleMs: 500 };
+const FULL = {
+  samples: 3,
+  actions: 20,
+  devices: 16,
+  crowd: 30,
+  restMs: 12_000,
+  settleMs: SETTLE_MS,
+  idleMs: KEEPALIVE_MS,
+};
+const SMOKE = {
+  samples: 1,
+  actions: 2,
+  devices: 2,
+  crowd: 3,
+  restMs: 200,
+  settleMs: 200,
+  idleMs: 500,
+};
 
 /** The latency and the cost of a room's Durable Object. */
 export async function run({ isSmoke }) {
@@ -65,8 +82,10 @@ async function measureIdle(edge, plan) {
   }
 }
 
-async function sampleIdle(edge, visitors, { samples, restMs, idleMs }) {
-  await rest([visitors], restMs);
+async function sampleIdle(edge, visitors, { samples, settleMs, idleMs }) {
+  // After a deploy, the room is not quiet until everyone has reconnected.
+  await rest([visitors], 2 * RTT_MS);
+  await rest([visitors], settleMs);
   const rates = [];
   while (rates.length < samples) {
     const before = await edge.received();

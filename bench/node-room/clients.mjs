@@ -1,22 +1,38 @@
+import { once } from 'node:events';
 import { joinRoom } from '@doyen/room';
 import { HocuspocusProvider, HocuspocusProviderWebsocket } from '@hocuspocus/provider';
-import { WebSocket } from 'ws';
+import { WebSocket as PlainSocket } from 'ws';
 import { COUNTER } from './counter.mjs';
 
 /** `act()` resolves once the server has saved and confirmed an action. */
-export async function visitRoom(port, cluster, user) {
+export async function visitRoom(port, cluster, user, WebSocket = PlainSocket) {
   const access = { server: `ws://127.0.0.1:${port}/rooms`, user, token: () => user, WebSocket };
   const room = await joinRoom({ ...COUNTER, ...access, cluster, persist: false });
   // An outage's faults are expected, and would be logged without a listener.
   room.node.addEventListener('fault', () => undefined);
   return {
+    room,
+    onStatus: (listener) => room.subscribe(() => listener(room.status)),
     act: () => room.actions.add(undefined, { final: true }),
     leave: () => room.node.leave(),
   };
 }
 
+/** `act()` resolves on the next broadcast, so only one client in a room may act. */
+export async function visitBare(port, name) {
+  const socket = new PlainSocket(`ws://127.0.0.1:${port}/${name}`);
+  await once(socket, 'open');
+  return {
+    act() {
+      socket.send('add');
+      return once(socket, 'message');
+    },
+    leave: () => socket.terminate(),
+  };
+}
+
 /** `act()` resolves once the server has acknowledged an edit, which it does without saving it. */
-export async function visitDocument(port, name) {
+export async function visitDocument(port, name, _user, WebSocket = PlainSocket) {
   const url = `ws://127.0.0.1:${port}`;
   const websocketProvider = new HocuspocusProviderWebsocket({ url, WebSocketPolyfill: WebSocket });
   const provider = new HocuspocusProvider({ websocketProvider, name });
@@ -25,6 +41,10 @@ export async function visitDocument(port, name) {
   await new Promise((resolve) => provider.on('synced', resolve).attach());
   const map = provider.document.getMap();
   return {
+    onStatus(listener) {
+      provider.on('close', () => listener('connecting'));
+      provider.on('synced', () => listener('connected'));
+    },
     act: () =>
       new Promise((resolve) => {
         onSaved = resolve;

@@ -1,6 +1,8 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 
+export const startServer = (env) => startProcess(new URL('server.mjs', import.meta.url), env);
+
 /** Starts a script and waits for its first message, in which a server reports its `port`. */
 export async function startProcess(script, env) {
   const child = fork(script, { env, execArgv: ['--expose-gc'] });

@@ -1,30 +1,63 @@
 // One server process. It sends its port, and answers each message with a measurement.
-import { createRoomServer } from '@doyen/room/node';
-import pg from 'pg';
+// Each contender imports its own libraries, so that its memory and startup time include no others.
+import { once } from 'node:events';
+import { WebSocketServer } from 'ws';
 import { COUNTER } from './counter.mjs';
 
-const { DATABASE_URL, DIRECTORY } = process.env;
+const { CONTENDER = 'doyen', DATABASE_URL, DIRECTORY, ORIGIN, PORT = 0 } = process.env;
+const port = Number(PORT);
 let rooms;
 
+async function openPool() {
+  const { Pool } = await import('pg');
+  return new Pool({ connectionString: DATABASE_URL });
+}
+
 async function serveRooms() {
+  const { createRoomServer } = await import('@doyen/room/node');
   rooms = createRoomServer({
     ...COUNTER,
-    ...(DIRECTORY
-      ? { directory: DIRECTORY }
-      : { database: new pg.Pool({ connectionString: DATABASE_URL }) }),
+    ...(DIRECTORY ? { directory: DIRECTORY } : { database: await openPool() }),
+    ...(ORIGIN && { origins: [ORIGIN] }),
+    address: ({ headers, socket }) => headers['x-real-ip'] ?? socket.remoteAddress,
     authorize: ({ token }) => ({ user: token }),
     onError: () => undefined, // the faults are deliberate
   });
   process.once('SIGTERM', () => rooms.close().then(() => process.exit()));
-  return (await rooms.listen()).port;
+  return (await rooms.listen({ port })).port;
 }
 
 async function serveHocuspocus() {
   const { Server } = await import('@hocuspocus/server');
-  const server = new Server({ port: 0, address: '127.0.0.1', quiet: true, stopOnSignals: false });
+  const server = new Server({ port, address: '127.0.0.1', quiet: true, stopOnSignals: false });
   await server.listen();
   return server.address.port;
 }
+
+/** Saves each action and broadcasts the result. It has no presence, retries, leases or offline copies. */
+async function serveBare() {
+  const pool = await openPool();
+  await pool.query(
+    'CREATE TABLE actions (room text, count int, action text, PRIMARY KEY (room, count))',
+  );
+  const counters = new Map();
+  const server = new WebSocketServer({ port, host: '127.0.0.1' });
+  server.on('connection', (socket, { url }) => {
+    if (!counters.has(url)) counters.set(url, { count: 0, sockets: new Set() });
+    const counter = counters.get(url);
+    counter.sockets.add(socket);
+    socket.on('close', () => counter.sockets.delete(socket));
+    socket.on('message', async (action) => {
+      const count = ++counter.count;
+      await pool.query('INSERT INTO actions VALUES ($1, $2, $3)', [url, count, String(action)]);
+      for (const each of counter.sockets) each.send(JSON.stringify({ count }));
+    });
+  });
+  await once(server, 'listening');
+  return server.address().port;
+}
+
+const SERVERS = { doyen: serveRooms, hocuspocus: serveHocuspocus, bare: serveBare };
 
 function memory() {
   globalThis.gc();
@@ -34,6 +67,7 @@ function memory() {
 
 const MEASUREMENTS = {
   memory,
+  rss: () => process.memoryUsage.rss(),
   cpu() {
     const { user, system } = process.cpuUsage();
     return (user + system) / 1000;
@@ -54,4 +88,4 @@ const MEASUREMENTS = {
 
 process.on('disconnect', () => process.exit());
 process.on('message', async (type) => process.send(await MEASUREMENTS[type]()));
-process.send({ port: await (DATABASE_URL || DIRECTORY ? serveRooms() : serveHocuspocus()) });
+process.send({ port: await SERVERS[CONTENDER]() });

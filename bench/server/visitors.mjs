@@ -6,10 +6,11 @@ import { seats } from './seats.mjs';
 
 const LIMIT_MS = 60_000;
 
-export async function visitRoom(server, cluster, user) {
+export async function visitRoom(server, cluster, user, Socket = WebSocket) {
   const identity = { id: user, user, token: () => user, store: memoryStore() };
-  const room = await joinRoom({ ...seats, ...identity, cluster, server, WebSocket });
+  const room = await joinRoom({ ...seats, ...identity, cluster, server, WebSocket: Socket });
   const visitor = {
+    room,
     suspicions: 0,
     presence: room.presence,
     isSettled: (size) => room.status === 'connected' && room.online.length === size,

@@ -1,11 +1,17 @@
-// Serves both contenders. The counter is global, so that reading it wakes neither object.
+// Serves both contenders. The statistics are global, so that reading them wakes neither object.
 import { durableRoom, handleRoom } from '@doyen/room/cloudflare';
 import { seats } from './seats.mjs';
 
 const authorize = ({ token }) => ({ user: token });
 let received = 0;
+let startedAt = null;
 
 export class Room extends durableRoom(() => ({ ...seats, authorize })) {
+  constructor(context, env) {
+    super(context, env);
+    startedAt = Date.now();
+  }
+
   webSocketMessage(socket, data) {
     received += 1;
     return super.webSocketMessage(socket, data);
@@ -45,6 +51,7 @@ export default {
   fetch(request, { ROOMS, MINIMAL }) {
     const { pathname } = new URL(request.url);
     if (pathname === '/received') return Response.json(received);
+    if (pathname === '/started-at') return Response.json(startedAt);
     if (pathname.startsWith('/minimal/')) return MINIMAL.getByName(pathname).fetch(request);
     return handleRoom(request, ROOMS);
   },

@@ -18,6 +18,7 @@ const PAGES = [
   'events',
   'idle',
   'idle-room',
+  'quiet',
   'streams',
   'pglite',
 ];
