@@ -32,6 +32,7 @@ function authorize(request) {
   if (token === 'hang') return new Promise(() => undefined);
   if (token === 'response') return new Response('Sign in');
   if (token?.startsWith('brief')) return { expiresAt: Date.now() + 1000 };
+  if (token === 'expiring') return { expiresAt: Date.now() + 30_000 };
   return token && token !== 'stale' && { user: token };
 }
 

@@ -5,7 +5,6 @@ import path from 'node:path';
 import { roomIdOf } from '@doyen/core/internal';
 import type { ActionContext } from '@doyen/core/replicated';
 import { memoryStore } from '@doyen/core/store';
-import type { TestContext } from 'vitest';
 import { WebSocket } from 'ws';
 import { joinRoom, type RoomOptions } from '../../src/index.ts';
 
@@ -24,8 +23,13 @@ export type Platform = (
   folder: string,
 ) => Promise<(port: number, vars: Record<string, string>) => Promise<ServerProcess>>;
 
+/** The part of a test's context that cleans up, which a `beforeAll()` hook can also provide. */
+export interface Lifetime {
+  onTestFinished(cleanUp: () => void | Promise<void>): void;
+}
+
 export type Site = Awaited<ReturnType<typeof startSite>>;
-export type StartSite = (context: TestContext) => Promise<Site>;
+export type StartSite = (context: Lifetime) => Promise<Site>;
 
 export const SOON = { timeout: 15_000, interval: 250 };
 
@@ -39,14 +43,14 @@ export const actions = {
   addLater: (_: string[], ms: number, call: ActionContext) => void call.after(ms, 'add', 'timer'),
 };
 
-export function createFolder({ onTestFinished }: TestContext): string {
+export function createFolder({ onTestFinished }: Lifetime): string {
   const folder = mkdtempSync(path.join(tmpdir(), 'doyen-rooms-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   return folder;
 }
 
 /** Runs a server of its own until the test ends. */
-export async function startSite(platform: Platform, context: TestContext) {
+export async function startSite(platform: Platform, context: Lifetime) {
   const start = await platform(createFolder(context));
   let server = await start(0, {});
   context.onTestFinished(async () => void (await server.kill()));
@@ -62,7 +66,7 @@ export async function startSite(platform: Platform, context: TestContext) {
 }
 
 /** The clients of a server. Each user is a device that keeps its copy. */
-export function visitorsOf(port: number, { onTestFinished }: TestContext) {
+export function visitorsOf(port: number, { onTestFinished }: Lifetime) {
   const host = `127.0.0.1:${port}`;
   const stores: Record<string, ReturnType<typeof memoryStore>> = {};
   return {
