@@ -62,6 +62,7 @@
  *   one of yours, give it the same secret.
  * - `websocket-unreachable`: the connection failed, and is retried. Check the URL and the network.
  * - `websocket-refused`: the other end refused the connection. The message has the reason, such as the `secret`, the token or the origin.
+ *   It also reports a URL in a list that leads to different replicas.
  * - `signaling-unreachable`: the signaling server cannot be reached, and is retried. Check the URL and
  *   the server's allowed origins.
  * - `signaling-refused`: the signaling server refused this node, which retries unless it was removed. The

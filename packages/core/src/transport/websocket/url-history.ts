@@ -1,0 +1,30 @@
+/** Remembers which nodes one URL of a list has led to, in order to recognize a load balancer (W8i). */
+export class UrlHistory {
+  /** Whether the URL has been seen to lead to several nodes that run at the same time. */
+  isBalanced = false;
+  readonly #self: string;
+  readonly #isOnlyUrl: boolean;
+  /** The most recent instances, oldest first. */
+  readonly #instances: string[] = [];
+
+  constructor(self: string, isOnlyUrl: boolean) {
+    this.#self = self;
+    this.#isOnlyUrl = isOnlyUrl;
+  }
+
+  /** Records where the URL has led. Returns true the first time that this reveals a load balancer. */
+  add(instance: string): boolean {
+    const instances = this.#instances;
+    if (this.isBalanced || instance === instances.at(-1)) return false;
+    // A restart or a late DNS update also changes where a URL leads, but does not change it back.
+    const hasReturned = instances.includes(instance);
+    if (instances.push(instance) > REMEMBERED_INSTANCES) instances.shift();
+    // A link that works is not dialed again, so that proof can take days. But a node's only URL has
+    // no other reason to lead both to itself and to another node.
+    const isShared = this.#isOnlyUrl && instances.length > 1 && instances.includes(this.#self);
+    this.isBalanced = hasReturned || isShared;
+    return this.isBalanced;
+  }
+}
+
+const REMEMBERED_INSTANCES = 16;
