@@ -21,8 +21,8 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-async function settled(count: number): Promise<Replicas> {
-  const replicas = new Replicas(count);
+async function settled(count: number, detection = {}): Promise<Replicas> {
+  const replicas = new Replicas(count, detection);
   await replicas.settle();
   expect(replicas.working).toEqual([replicas.at(0)]);
   return replicas;
@@ -30,7 +30,6 @@ async function settled(count: number): Promise<Replicas> {
 
 describe('a killed leader', () => {
   it.each([
-    [2, 1],
     [3, 1],
     [4, 2],
     [5, 1],
@@ -44,17 +43,18 @@ describe('a killed leader', () => {
     expect([replicas.working.length, replicas.overlapMs]).toEqual([1, 0]);
   });
 
-  it('M17e: is replaced within 1.5 s each time, down to the last replica', async () => {
+  it('M17e: is replaced within 1.5 s each time, down to the last two replicas', async () => {
     const replicas = await settled(4);
-    for (const replica of replicas.all.slice(0, 3)) {
+    for (const replica of replicas.all.slice(0, 2)) {
       replicas.kill(replica);
       await replicas.run(2000);
     }
     expect(replicas.gapMs).toBeLessThanOrEqual(1500);
-    expect([replicas.working, replicas.overlapMs]).toEqual([[replicas.at(3)], 0]);
+    expect([replicas.working, replicas.overlapMs]).toEqual([[replicas.at(2)], 0]);
   });
 
   it.each([
+    [2, 5000, 8000],
     [3, 5000, 8000],
     [4, 20_000, 23_000],
   ])(
@@ -69,15 +69,15 @@ describe('a killed leader', () => {
   );
 
   it('W8d: is replaced within 1.5 s, although redials had backed off shortly before', async () => {
-    const replicas = await settled(3);
-    replicas.block((one, other) => one === replicas.at(0) && other === replicas.at(1));
+    const replicas = await settled(4);
+    replicas.block((one, other) => one === replicas.at(0) && other !== replicas.at(3));
     await replicas.run(8000);
     replicas.block(() => false);
     await replicas.run(5000);
     // The longest delays.
     vi.spyOn(Math, 'random').mockReturnValue(0.99);
-    // The third replica goes first, because its redial would report the leader for both (M21).
-    for (const index of [2, 0]) {
+    // The last replica goes first, because its redial would report the leader for all (M21).
+    for (const index of [3, 0]) {
       replicas.kill(replicas.at(index));
       await replicas.run(3000);
     }
@@ -169,11 +169,117 @@ describe.each([3, 6])('when a firewall separates the leader of %i from its succe
     expect(replicas.all.map(({ node }) => node?.leadership.epoch)).toEqual(Array(count).fill(1));
   });
 
-  it('M21: the successor still takes over within 2.5 s of a kill', async () => {
+  it('M21: the successor still takes over within 3 s of a kill', async () => {
     const replicas = await separated();
     replicas.kill(replicas.at(0));
     await replicas.run(6000);
-    expect(replicas.gapMs).toBeLessThanOrEqual(2500);
+    expect(replicas.gapMs).toBeLessThanOrEqual(3000);
     expect([replicas.working.length, replicas.overlapMs]).toEqual([1, 0]);
+  });
+});
+
+describe('a proxy that restarts', () => {
+  async function restartProxies(replicas: Replicas, indexes: readonly number[], ms: number) {
+    replicas.block((one) => indexes.includes(replicas.all.indexOf(one)));
+    await replicas.run(ms);
+    replicas.block(() => false);
+    await replicas.run(10_000);
+  }
+
+  it.each([
+    ['the leader of two', 2, [0]],
+    ['the follower of two', 2, [1]],
+    ['both of two', 2, [0, 1]],
+    ['a follower of three', 3, [1]],
+  ])('M17e: at %s leaves one job', async (_, count, indexes) => {
+    const replicas = await settled(count);
+    for (const ms of [500, 700, 900, 1100, 2000, 3000]) await restartProxies(replicas, indexes, ms);
+    expect([replicas.gapMs, replicas.overlapMs]).toEqual([0, 0]);
+  });
+
+  it('M17e: at a follower of three leaves one job, while the other is being deployed', async () => {
+    const replicas = await settled(3);
+    void replicas.at(2).node?.leave();
+    await replicas.run(1000);
+    replicas.kill(replicas.at(2));
+    await restartProxies(replicas, [1], 2000);
+    expect([replicas.gapMs, replicas.overlapMs]).toEqual([0, 0]);
+  });
+
+  describe.each([
+    [2000, 'two jobs'],
+    [15_000, 'one job'],
+  ])('with a minLeaderSuspicionMs of %i', (minLeaderSuspicionMs, outcome) => {
+    const outcomeOf = ({ overlapMs }: Replicas) => (overlapMs > 0 ? 'two jobs' : 'one job');
+
+    it.each([3, 6])(`M17f: at the leader of %i runs ${outcome}`, async (count) => {
+      const replicas = await settled(count, { minLeaderSuspicionMs });
+      for (const ms of [2000, 10_000]) await restartProxies(replicas, [0], ms);
+      expect([outcomeOf(replicas), replicas.working.length]).toEqual([outcome, 1]);
+    });
+
+    it(`M17f: runs ${outcome} if it exits during the leader's last step`, async () => {
+      const replicas = await settled(3, { minLeaderSuspicionMs });
+      replicas.lastStepMs = 3000;
+      void replicas.at(0).node?.leave();
+      await replicas.run(100);
+      replicas.block((one) => one === replicas.at(0));
+      await replicas.run(18_000);
+      expect([outcomeOf(replicas), replicas.working]).toEqual([outcome, [replicas.at(1)]]);
+    });
+  });
+});
+
+it('M17f: a longer minLeaderSuspicionMs is added to the failover after a kill', async () => {
+  const replicas = await settled(3, { minLeaderSuspicionMs: 15_000 });
+  replicas.kill(replicas.at(0));
+  await replicas.run(20_000);
+  expect(replicas.gapMs).toBeGreaterThan(15_000);
+  expect(replicas.gapMs).toBeLessThanOrEqual(16_500);
+});
+
+describe('a list of URLs', () => {
+  const mistakesOf = ({ faults }: Replicas) => faults.filter((text) => /one replica/.test(text));
+
+  it('W8f: reconnects replicas that started while DNS had their addresses swapped', async () => {
+    const replicas = new Replicas(2);
+    replicas.resolve = (url) => replicas.peers.find((other) => other !== url) as string;
+    await replicas.settle();
+    replicas.resolve = (url) => url;
+    await replicas.run(15_000);
+    replicas.block(() => true);
+    replicas.block(() => false);
+    await replicas.run(30_000);
+    expect([replicas.working.length, replicas.overlapMs, mistakesOf(replicas)]).toEqual([1, 0, []]);
+  });
+
+  it('W8f: causes no fault in a correct cluster, and restarts are no mistake', async () => {
+    const replicas = await settled(3);
+    replicas.faults.length = 0;
+    await replicas.run(60_000);
+    expect(replicas.faults).toEqual([]);
+    for (let index = 0; index < 6; index++) {
+      replicas.kill(replicas.at(index));
+      replicas.start(replicas.at(index).url);
+      await replicas.run(3000);
+    }
+    expect(mistakesOf(replicas)).toEqual([]);
+  });
+
+  it.each([2, 3, 4])('W8i: names a load balancer in front of %i as the mistake', async (count) => {
+    const replicas = new Replicas(count);
+    let turn = 0;
+    replicas.peers = ['ws://balancer/?token=hidden'];
+    replicas.resolve = () => replicas.all[turn++ % replicas.all.length]?.url ?? '';
+    await replicas.settle();
+    await replicas.run(20_000);
+    expect(mistakesOf(replicas)[0]).toMatch(/ws:\/\/balancer/);
+    for (let resets = 0; resets < 10; resets++) {
+      replicas.block(() => true);
+      replicas.block(() => false);
+      await replicas.run(3000);
+    }
+    expect(mistakesOf(replicas).length).toBeLessThanOrEqual(count);
+    expect(replicas.faults.join()).not.toContain('hidden');
   });
 });

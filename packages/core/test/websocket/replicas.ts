@@ -1,5 +1,5 @@
 import { vi } from 'vitest';
-import { type DoyenNode, join } from '../../src/index.ts';
+import { type DoyenNode, type JoinOptions, join } from '../../src/index.ts';
 import { type WebSocketTransport, websocket } from '../../src/transport/websocket/index.ts';
 
 const LATENCY_MS = 2;
@@ -36,13 +36,23 @@ export class Replicas {
   /** The longest time without a job, and the total time with several, since the cluster settled. */
   gapMs = 0;
   overlapMs = 0;
+  /** Decides which replica's address a dialed URL leads to, as DNS or a load balancer does. */
+  resolve: (url: string) => string = (url) => url;
+  /** What every replica dials. */
+  peers: readonly string[];
+  /** How long the job takes to stop. */
+  lastStepMs = 0;
+  readonly faults: string[] = [];
+  readonly #detection: NonNullable<JoinOptions['detection']>;
   readonly #urls: string[];
   readonly #sockets = new Set<FakeSocket>();
   #isBlocked: (one: Replica, other: Replica) => boolean = () => false;
   #idleMs = 0;
 
-  constructor(count: number) {
+  constructor(count: number, detection: JoinOptions['detection'] = {}) {
     this.#urls = Array.from({ length: count }, (_, index) => `ws://replica-${index}`);
+    this.peers = this.#urls;
+    this.#detection = detection;
   }
 
   /** Starts them in order, so the first one leads and the next ones are its successors. */
@@ -55,22 +65,23 @@ export class Replicas {
   }
 
   start(url: string): void {
-    const connect = (socket: FakeSocket, to: string) => this.#connect(socket, to);
+    const connect = (socket: FakeSocket, to: string) => this.#connect(socket, this.resolve(to));
     class WebSocket extends FakeSocket {
       constructor(to: string) {
         super(replica);
         connect(this, to);
       }
     }
-    const transport = websocket({ url: this.#urls, WebSocket });
+    const transport = websocket({ url: this.peers, WebSocket });
     const replica: Replica = { url, transport, isWorking: false, fate: 'running', pausedUntil: 0 };
     this.all.push(replica);
-    void join({ cluster: 'mail', transport }).then((node) => {
+    void join({ cluster: 'mail', transport, detection: this.#detection }).then((node) => {
       replica.node = node;
-      node.addEventListener('fault', () => undefined);
+      node.addEventListener('fault', ({ message }) => this.faults.push(message));
       return node.leadership.lead(async ({ sleep }) => {
         replica.isWorking = true;
-        await sleep(3_600_000).finally(() => {
+        await sleep(3_600_000).finally(async () => {
+          if (this.lastStepMs > 0) await new Promise((end) => setTimeout(end, this.lastStepMs));
           replica.isWorking = false;
         });
       });

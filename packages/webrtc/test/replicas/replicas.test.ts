@@ -2,10 +2,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
+import { pipeline } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createSignalingServer } from '@doyen/signaling/node';
 import { build } from 'esbuild';
 import { type TestContext, test } from 'vitest';
@@ -66,7 +68,30 @@ async function freePort(): Promise<number> {
 }
 let nextPort = 20_000 + Math.floor(Math.random() * 10_000);
 
-async function deploy(program: (runtime: Runtime) => string, { onTestFinished }: TestContext) {
+/** A TCP proxy in front of one replica. While it is stopped, it refuses connections. */
+async function startProxy(target: number) {
+  const port = await freePort();
+  const sockets = new Set<Socket>();
+  const server = createServer((near) => {
+    const far = connect(target, '127.0.0.1');
+    sockets.add(near).add(far);
+    // An error at either end closes both, which is all that a proxy does about it.
+    pipeline(near, far, near, () => undefined);
+  });
+  const start = () => once(server.listen(port, '127.0.0.1'), 'listening');
+  const stop = (): void => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  };
+  await start();
+  return { port, start, stop };
+}
+
+async function deploy(
+  program: (runtime: Runtime) => string,
+  { onTestFinished }: TestContext,
+  { hasProxies = false } = {},
+) {
   const cwd = mkdtempSync(path.join(tmpdir(), 'doyen-replicas-'));
   const dependencies = { ws: '*', 'node-datachannel': '*' };
   writeFileSync(path.join(cwd, 'package.json'), JSON.stringify({ dependencies }));
@@ -74,11 +99,13 @@ async function deploy(program: (runtime: Runtime) => string, { onTestFinished }:
   const signaling = createSignalingServer();
   onTestFinished(() => signaling.close().then(() => rmSync(cwd, { recursive: true })));
   const ports = await Promise.all(RUNTIMES.map(freePort));
+  const proxies = hasProxies ? await Promise.all(ports.map(startProxy)) : [];
+  for (const proxy of proxies) onTestFinished(proxy.stop);
   const shared = {
     ...process.env,
     DENO_NO_UPDATE_CHECK: '1',
     SECRET: createSecret(),
-    PEERS: ports.map((port) => `ws://127.0.0.1:${port}`).join(),
+    PEERS: ports.map((port, index) => `ws://127.0.0.1:${proxies[index]?.port ?? port}`).join(),
     SIGNALING: (await signaling.listen({ port: 0 })).url,
   };
   for (const runtime of RUNTIMES) {
@@ -124,7 +151,13 @@ async function deploy(program: (runtime: Runtime) => string, { onTestFinished }:
     if (signal === 'SIGKILL') endRun(runtime, Date.now());
     await once(child, 'close');
   }
-  return { runs, start, stop, sizes: () => RUNTIMES.map((runtime) => replicas[runtime].members) };
+  return {
+    runs,
+    proxies,
+    start,
+    stop,
+    sizes: () => RUNTIMES.map((runtime) => replicas[runtime]?.members),
+  };
 }
 
 test.concurrent.for(Object.entries(PROGRAMS))(
@@ -159,3 +192,22 @@ test.concurrent.for(Object.entries(PROGRAMS))(
     );
   },
 );
+
+test('M17e: two replicas keep one job while their proxies restart', async (context) => {
+  const { expect } = context;
+  const { runs, proxies, start, sizes } = await deploy(overWebSockets, context, {
+    hasProxies: true,
+  });
+  const untilLinked = () => expect.poll(sizes, WITHIN).toEqual([2, undefined, 2]);
+  start('bun');
+  await expect.poll(() => runs, WITHIN).toHaveLength(1);
+  start('node');
+  await untilLinked();
+  for (const proxy of proxies) proxy.stop();
+  await sleep(2000);
+  for (const proxy of proxies) await proxy.start();
+  // The longest delay before a redial.
+  await sleep(2000);
+  await untilLinked();
+  expect(runs).toMatchObject([{ runtime: 'bun', to: Infinity }]);
+}, 120_000);
