@@ -40,7 +40,8 @@ export async function bundleSize(imports) {
   for (const chunk of loaded) {
     bytes += gzipSync(chunk.code, { level: 9 }).length;
     const lazy = chunk.dynamicImports.filter((file) => !OPTIONAL_CHUNKS.has(byFile.get(file).name));
-    for (const file of [...chunk.imports, ...lazy]) loaded.add(byFile.get(file));
+    for (const file of [...chunk.imports, ...lazy])
+      if (byFile.has(file)) loaded.add(byFile.get(file));
   }
   return bytes;
 }
@@ -57,12 +58,14 @@ async function buildApp(imports) {
     resolveId: (id) => (id === input ? id : null),
     load: (id) => (id === input ? code : null),
   };
+  // An application that uses a Yjs provider has Yjs anyway, so it counts only if it is listed.
+  const external = 'yjs' in imports ? [] : ['yjs'];
   const { output } = await build({
     configFile: false,
     logLevel: 'error',
     publicDir: false,
     plugins: [plugin],
-    build: { write: false, rolldownOptions: { input } },
+    build: { write: false, rolldownOptions: { input, external } },
   });
   return output.filter(({ type }) => type === 'chunk');
 }

@@ -76,7 +76,7 @@ export class Cursors {
     }
   }
 
-  /** Call it before the provider shakes hands again. */
+  /** Call it at each move, and before any `open` that the provider gets for it. */
   onMoved(): void {
     for (const [address, document] of this.#documents) {
       clearTimeout(document.timer);

@@ -42,7 +42,7 @@ export interface NodeSocketOptions {
  * subprotocols and `user` share one connection, which the leading tab holds.
  *
  * The provider behaves as it does on a plain WebSocket. When the leader closes, crashes or hangs, the other
- * sockets stay open and emit `open` again, so their providers sync on the next leader's connection.
+ * sockets stay open, and sync on the next leader's connection. On Hocuspocus, they emit `open` again.
  * Where sharing cannot work, a socket is a plain WebSocket, and logs the reason once per page. Without
  * tabs, as in server rendering, it always is.
  *

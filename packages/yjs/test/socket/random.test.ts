@@ -101,6 +101,8 @@ async function play(options: OfficeOptions & { seed: number }, hasOutages: boole
       );
       for (const piece of edits.get(other) ?? []) expect(textOf(editor)).toContain(piece);
     }
+    // A plain socket opens only once (Y31a).
+    expect(editor.statuses.join(' '), tab).not.toMatch(/\bconnected connected/);
     if (!hasOutages) expect(editor.statuses, tab).toEqual(['connected']);
   }
   const connected = network.open.filter(({ tab }) => editors.has(tab));

@@ -112,6 +112,38 @@ describe('a server that answers late', () => {
   });
 });
 
+it('Y31a: a provider reports nothing when tabs arrive and leaders go', async () => {
+  const office = new SimulatedOffice();
+  const [, bob] = await office.openAll('ann', 'bob');
+  const events: string[] = [];
+  for (const type of ['status', 'sync', 'connection-close', 'connection-error'] as const)
+    (bob.provider as WebsocketProvider).on(type, () => events.push(type));
+  await office.openAll('cat');
+  office.crash('ann');
+  (await office.document()).getText('text').insert(0, 'missed');
+  await office.sim.run(3000);
+  expect([events, textOf(bob)]).toEqual([[], 'missed']);
+});
+
+it('Y31a: a socket that has moved asks for the changes that an update had skipped', async () => {
+  const office = new SimulatedOffice();
+  const [, bob] = await office.openAll('ann', 'bob');
+  const doc = new Y.Doc();
+  const updates: Uint8Array[] = [];
+  doc.on('update', (update) => updates.push(update));
+  for (const [index, letter] of [...'abc'].entries()) doc.getText('text').insert(index, letter);
+  const withGap = encoding.encode((encoder) => {
+    encoding.writeVarUint(encoder, 0);
+    sync.writeUpdate(encoder, Y.mergeUpdates(updates.filter((_, index) => index !== 1)));
+  });
+  office.network.open[0]?.send(withGap);
+  await office.sim.run(100);
+  office.crash('ann');
+  Y.applyUpdate(await office.document(), Y.encodeStateAsUpdate(doc));
+  await office.sim.run(3000);
+  expect(textOf(bob)).toBe('abc');
+});
+
 it('Y33: resyncInterval recovers from a server that drops the first request', async () => {
   const office = new SimulatedOffice();
   const doc = documentWith('saved');

@@ -75,7 +75,9 @@ export class SimulatedOffice {
           ? openWebsocket(doc, { room, node, resyncInterval, closeCodes })
           : openHocuspocus(doc, { room, node });
       (provider as WebsocketProvider).on('status', ({ status }) => {
-        if (status !== 'connecting' && status !== statuses.at(-1)) statuses.push(status);
+        // Only on Hocuspocus may a move repeat `connected` (Y31a).
+        const isRepeat = this.#protocol === 'hocuspocus' && status === statuses.at(-1);
+        if (status !== 'connecting' && !isRepeat) statuses.push(status);
       });
       const awareness = provider.awareness as Awareness;
       awareness.setLocalStateField('name', tab || 'outsider');

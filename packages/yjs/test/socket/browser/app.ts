@@ -26,7 +26,7 @@ export interface Entry {
 /** One document's provider, and what it has reported. */
 abstract class Editor {
   readonly doc = new Y.Doc();
-  /** Without repetitions, because a move repeats `connected`. */
+  /** On Hocuspocus without repetitions, because a move repeats `connected` there (Y31a). */
   readonly statuses: string[] = [];
   readonly closeCodes: number[] = [];
   /** Stateless messages, or y-websocket's custom ones. */
@@ -53,7 +53,8 @@ abstract class Editor {
   }
 
   protected readonly onStatus = ({ status }: { status: string }): void => {
-    if (status !== 'connecting' && status !== this.statuses.at(-1)) this.statuses.push(status);
+    const isRepeat = this instanceof HocuspocusEditor && status === this.statuses.at(-1);
+    if (status !== 'connecting' && !isRepeat) this.statuses.push(status);
   };
 
   protected readonly onSynced = (): void => {

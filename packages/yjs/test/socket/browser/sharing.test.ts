@@ -195,6 +195,17 @@ describe('hocuspocus', () => {
     office.server.judge = () => 'write';
   });
 
+  it('Y38: a tab keeps its other document and its cursor as it moves to a plain socket', async () => {
+    const office = await start('tabs');
+    await office.open('first', { room: 'doc' });
+    const other = await office.open('second', { room: 'other' });
+    const duplicate = await office.begin('second', { room: 'doc', tab: other.tab });
+    await other.write('a');
+    await duplicate.write('b');
+    await office.settle();
+    await other.until({ statuses: ['connected'], closeCodes: [] });
+  });
+
   it('Y34, Y38: a second tab on one document gets a plain socket, and disturbs nobody', async () => {
     const office = await start('tabs');
     const first = await office.open('first', { room: 'doc' });
@@ -203,7 +214,7 @@ describe('hocuspocus', () => {
     await office.settle();
     await office.untilSockets(2);
     await first.until({ statuses: ['connected'] });
-    await second.until({ closeCodes: [1006] });
+    await second.until({ statuses: ['connected'], closeCodes: [] });
     expect(await warningsOf(second)).toEqual([expect.stringContaining('sessionAwareness')]);
   });
 });
