@@ -142,7 +142,7 @@ export class Connection implements Wire {
   }
 
   deliver(client: Client, frame: Frame): void {
-    if (this.#serves(client)) client.send({ type: 'message', frame });
+    if (this.#serves(client)) client.deliver(frame);
   }
 
   renew(client: Client, frame?: Frame): void {

@@ -1,5 +1,6 @@
+import { Batcher } from './batcher.ts';
 import { Connection, type ConnectionListener, type Target } from './connection.ts';
-import { DROPPED, type Reply, type Request } from './messages.ts';
+import { DROPPED, type Frame, type Reply, type Request, type Write } from './messages.ts';
 import type { Client } from './protocols/protocol.ts';
 
 /** Whether a reply has left. After `too-large`, another attempt would fail too. */
@@ -9,12 +10,18 @@ export type Delivery = 'sent' | 'lost' | 'too-large';
 export class Host {
   readonly #target: Target;
   readonly #send: (member: string, id: number, reply: Reply) => Delivery;
+  readonly #nextTask: (callback: () => void) => void;
   /** Oldest first. Several are open only while the server has not accepted the newer ones. */
   #connections: Connection[] = [];
 
-  constructor(target: Target, send: (member: string, id: number, reply: Reply) => Delivery) {
+  constructor(
+    target: Target,
+    send: (member: string, id: number, reply: Reply) => Delivery,
+    nextTask: (callback: () => void) => void,
+  ) {
     this.#target = target;
     this.#send = send;
+    this.#nextTask = nextTask;
   }
 
   /**
@@ -29,10 +36,7 @@ export class Host {
     } else if (!client) {
       if (isLeader && request.type === 'write') this.#send(member, id, CLOSE);
     } else if (request.type === 'detach') this.#remove(client);
-    else {
-      const connection = this.#connections.find(({ number }) => number === request.connection);
-      connection?.fromClient(client, request.frame, request.farewell);
-    }
+    else for (const write of request.writes) this.#write(client, write);
   }
 
   /** Closes a member's sockets, because it has gone or frames may have been lost. */
@@ -66,22 +70,43 @@ export class Host {
     return this.#clientsOf(member).length > 0;
   }
 
-  #attach(member: string, id: number, { isMoved }: { readonly isMoved: boolean }): void {
+  #write(client: Client, { connection, frame, farewell }: Write): void {
+    const target = this.#connections.find(({ number }) => number === connection);
+    target?.fromClient(client, frame, farewell);
+  }
+
+  #createClient(member: string, id: number): Client {
+    const send = (reply: Reply): void => {
+      const delivery = this.#send(member, id, reply);
+      if (delivery === 'too-large') client.evict({ type: 'unshare', reason: delivery });
+      // A provider that had missed a frame would look synced, and stay behind.
+      else if (delivery === 'lost') client.evict(CLOSE);
+    };
+    // Each of the server's frames arrives in a task of its own, so a microtask would collect none.
+    const batcher = new Batcher<Frame>(
+      (frames) => send({ type: 'message', frames }),
+      this.#nextTask,
+    );
     const client: Client = {
       member,
       id,
       isSynced: false,
+      deliver: (frame) => batcher.add(frame, frame),
       send: (reply) => {
-        const delivery = this.#send(member, id, reply);
-        if (delivery === 'too-large') client.evict({ type: 'unshare', reason: delivery });
-        // A provider that had missed a frame would look synced, and stay behind.
-        else if (delivery === 'lost') client.evict(CLOSE);
+        batcher.flush();
+        send(reply);
       },
       evict: (reply) => {
+        batcher.flush();
         this.#remove(client);
         this.#send(member, id, reply);
       },
     };
+    return client;
+  }
+
+  #attach(member: string, id: number, { isMoved }: { readonly isMoved: boolean }): void {
+    const client = this.#createClient(member, id);
     if (this.#clientsOf(member).length >= MAX_SOCKETS_PER_MEMBER)
       return client.evict({ type: 'unshare', reason: 'too-many' });
     if (this.#send(member, id, { type: 'accepted' }) !== 'sent') return;

@@ -116,6 +116,47 @@ describe('with a node', () => {
   });
 });
 
+describe('batches', () => {
+  it('Y43: a keystroke leaves before send() returns', async () => {
+    const office = new SimulatedOffice();
+    const [, bob] = await office.openAll('ann', 'bob');
+    const send = vi.spyOn(office.sim.node('bob').channel(CHANNEL), 'send');
+    for (const count of [1, 2]) {
+      bob.write('x');
+      expect(send).toHaveBeenCalledTimes(count);
+      await office.sim.run(1);
+    }
+  });
+
+  it('Y43: a burst takes few messages each way, and outlives its provider', async () => {
+    const office = new SimulatedOffice();
+    const [, bob, cat] = await office.openAll('ann', 'bob', 'cat');
+    const heard = ['ann', 'cat'].map((tab) => overhear(office, tab));
+    for (let count = 0; count < 1000; count++) bob.write('x');
+    bob.destroy();
+    await office.sim.run(1000);
+    expect([textOf(cat).length, textOf({ doc: await office.document() }).length]).toEqual([
+      1000, 1000,
+    ]);
+    for (const messages of heard) expect(messages.length).toBeLessThan(20);
+  });
+
+  it("Y43: the server's last frames arrive in order, and before its close", async () => {
+    const office = new SimulatedOffice();
+    office.serve = () => undefined;
+    connect(office, 'ann', 'ws://server/doc');
+    await office.sim.run(3000);
+    const socket = connect(office, 'bob', 'ws://server/doc');
+    socket.onmessage = ({ data }) => socket.events.push(data);
+    await office.sim.run(3000);
+    const [end] = office.network.open;
+    for (const text of 'abc') end?.send(text);
+    end?.close(4000);
+    await office.sim.run(100);
+    expect(socket.events).toEqual(['open', 'a', 'b', 'c', 4000]);
+  });
+});
+
 describe('bounds', () => {
   it('Y40: a socket that has to hold more than 16 MiB during a failover closes with 1006', async () => {
     const office = new SimulatedOffice();
