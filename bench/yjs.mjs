@@ -2,7 +2,7 @@
 // run in this process, on loopback.
 import { printSocketSizes } from './tabs/bundles.mjs';
 import { printBurst, printLoading, printTyping } from './tabs/documents.mjs';
-import { printHocuspocusSockets } from './tabs/hocuspocus.mjs';
+import { printHocuspocusBurst, printHocuspocusSockets } from './tabs/hocuspocus.mjs';
 import { openSite } from './tabs/site.mjs';
 
 /** Needs extra runs, because Chromium's process startup time varies by a factor of two. */
@@ -17,6 +17,7 @@ export async function run({ isSmoke }) {
     await printSocketSizes();
     await printLoading({ site, runs: isSmoke ? 1 : LOADING_RUNS, isSmoke });
     await printBurst({ site, runs: isSmoke ? 1 : 5, updates: isSmoke ? 100 : 10_000 });
+    await printHocuspocusBurst({ site, runs: isSmoke ? 1 : 5, updates: isSmoke ? 100 : 5000 });
   } finally {
     await site.close();
   }
