@@ -15,7 +15,7 @@ export function createBackend(room = new ChatRoom()) {
         else socket.close(4401, 'Unauthorized');
       });
     });
-  return { attach, handle: room.logIn };
+  return { sockets, attach, handle: room.logIn };
 }
 
 function serve(socket: WebSocket, room: ChatRoom): void {
