@@ -3,6 +3,9 @@ import { element, listItem, user } from '../page.ts';
 import { chat, follow } from './chat.ts';
 
 showChat(chat(user));
+chat(user).subscribe(({ value }) => {
+  element('#members').textContent = value.get(topic)?.join(', ') ?? '';
+});
 
 const list = element('#list');
 /** A message can be both in the history and among the new ones. */

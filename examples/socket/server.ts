@@ -14,11 +14,31 @@ export function createBackend(room = new ChatRoom()) {
     next(room.accepts(handshake) ? undefined : new Error('Unauthorized')),
   );
   io.on('connection', (socket) => serve(socket, room));
+  announceMembers(io);
+  // `socket.to()` would skip the sender, which is every tab of the sender's browser.
   room.onPost = (message) => io.to(`topic:${message.topic}`).emit('message', message);
   return { io, attach: (server: HttpServer) => io.attach(server), handle: room.logIn };
 }
 
+/** Sends a room's members to a connection that joins it, and from then on only the changes. */
+function announceMembers(io: Server): void {
+  const { adapter, sockets } = io.sockets;
+  const userOf = (id: string): string => sockets.get(id)?.data.user;
+  function announce(event: 'joined' | 'left', name: string, id: string): void {
+    if (!name.startsWith('topic:')) return;
+    const topic = name.slice('topic:'.length);
+    const user = userOf(id);
+    const others = [...(adapter.rooms.get(name) ?? [])].filter((it) => it !== id).map(userOf);
+    if (event === 'joined') io.to(id).emit('members', topic, [...new Set([...others, user])]);
+    // A user can have several connections, on other devices or during a failover.
+    if (!others.includes(user)) io.to(name).except(id).emit(event, topic, user);
+  }
+  adapter.on('join-room', (name, id) => announce('joined', name, id));
+  adapter.on('leave-room', (name, id) => announce('left', name, id));
+}
+
 function serve(socket: Socket, room: ChatRoom): void {
+  socket.data.user = room.user;
   /** A client can send anything, and an error in a listener would end the process. */
   function answer<Args extends unknown[]>(event: string, handle: (...args: Args) => unknown): void {
     socket.on(event, async (...args) => {

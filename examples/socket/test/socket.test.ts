@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { io } from 'socket.io-client';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { ChatRoom } from '../../chat-room.ts';
 import { serve } from '../../serve.mjs';
 import { FAULTS, PATIENTLY, Tabs } from '../../tabs.ts';
@@ -82,6 +82,42 @@ it('a message is sent again, and stored once, if the connection drops before its
   await expect.poll(() => sender.inputValue('input'), PATIENTLY).toBe('');
   post();
   for (const page of pages) await expectMessages(page);
+});
+
+/** Joins a room with a plain client. */
+async function joinAs(user: string, topic: string) {
+  const origin = new URL(String(site.local[0])).origin;
+  const socket = io(origin, { transports: ['websocket'], forceNew: true });
+  onTestFinished(() => void socket.close());
+  await new Promise<void>((resolve) => socket.once('connect', resolve));
+  // The example has one login at a time, and changing it would lock the tabs out.
+  Object.assign(server.io.sockets.sockets.get(String(socket.id))?.data, { user });
+  await socket.emitWithAck('join', topic);
+  return socket;
+}
+
+it('a second tab lists the members that the server sent before it opened', async () => {
+  async function expectMembers(pages: Page[], ...users: string[]) {
+    const listOf = async (page: Page) => (await page.textContent('#members'))?.split(', ').sort();
+    for (const page of pages) await expect.poll(() => listOf(page), PATIENTLY).toEqual(users);
+  }
+  const [leader, general] = await tabs.trio();
+  const bob = await joinAs('bob', 'lobby');
+  const pages = await tabs.open(1, '?topic=lobby');
+  await expectMembers(pages, 'ada', 'bob');
+  pages.push(...(await tabs.open(1, '?topic=lobby')));
+  await expectMembers(pages, 'ada', 'bob');
+  await joinAs('cy', 'lobby');
+  await expectMembers(pages, 'ada', 'bob', 'cy');
+  await expectMembers([general], 'ada');
+
+  (await joinAs('cy', 'lobby')).close();
+  bob.close();
+  await expectMembers(pages, 'ada', 'cy');
+  await leader.close();
+  await joinAs('dee', 'lobby');
+  await expectMembers(pages, 'ada', 'cy', 'dee');
+  for (const page of pages) await page.close();
 });
 
 it('the server survives malformed requests, and stores nothing in a refused room', async () => {
