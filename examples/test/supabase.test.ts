@@ -13,9 +13,10 @@ import { PATIENTLY, Tabs } from '../tabs.ts';
 const SCOPE = `
   const [url, anonKey] = [location.origin, 'anon'];
   globalThis.heard = [];
+  globalThis.button = document.createElement('button');
   const render = ({ text }) => heard.push(text);
   const refetch = () => heard.push('gap');`;
-const RECIPE = readSnippet('docs/guide/supabase.md', 'createClient(').replace(
+const RECIPE = readSnippet('docs/guide/supabase.md', 'createClient(').replaceAll(
   "'general'",
   'location.search.slice(1)',
 );
@@ -42,6 +43,16 @@ const server = createServer(({ url }, response) => {
   );
 });
 
+/** Decodes a broadcast, whose header holds its kind, the lengths of five fields and an encoding. */
+function decodeBroadcast(frame: Buffer) {
+  let offset = 7;
+  const [joinRef, ref, topic] = [...frame.subarray(1, 6)].map((length) => {
+    offset += length;
+    return frame.toString('utf8', offset - length, offset);
+  });
+  return [joinRef, ref, topic, 'broadcast', JSON.parse(frame.toString('utf8', offset))];
+}
+
 /** For each connection, the join reference of each channel. */
 const connections = new Map<WebSocket, Map<string, string>>();
 const refused = new Set<string>();
@@ -50,9 +61,18 @@ new WebSocketServer({ server, verifyClient: () => !isDown }).on('connection', (s
   const channels = new Map<string, string>();
   connections.set(socket, channels);
   socket.on('close', () => connections.delete(socket));
-  socket.on('message', (data) => {
-    const [joinRef, ref, topic, event] = JSON.parse(String(data));
-    const isRefused = event === 'phx_join' && refused.has(topic);
+  const options = new Map<string, { self: boolean; ack: boolean }>();
+  socket.on('message', (data: Buffer, isBinary) => {
+    const frame = isBinary ? decodeBroadcast(data) : JSON.parse(String(data));
+    const [joinRef, ref, topic, event, payload] = frame;
+    const isRefused = (event === 'phx_join' || event === 'broadcast') && refused.has(topic);
+    if (event === 'phx_join') options.set(topic, payload.config.broadcast);
+    if (event === 'broadcast') {
+      const { self, ack } = options.get(topic) ?? {};
+      const name = topic.replace('realtime:', '');
+      if (!isRefused) broadcast(name, payload.text, self ? undefined : socket);
+      if (!ack) return;
+    }
     if (event === 'phx_join' && !isRefused) channels.set(topic, joinRef);
     if (event === 'phx_leave') channels.delete(topic);
     const reply = isRefused
@@ -68,11 +88,12 @@ afterAll(async () => {
   server.close().closeAllConnections();
 });
 
-function broadcast(name: string, text: string): void {
+function broadcast(name: string, text: string, except?: WebSocket): void {
   const topic = `realtime:${name}`;
   const payload = { type: 'broadcast', event: 'message', payload: { text } };
   for (const [socket, channels] of connections)
-    if (channels.has(topic)) socket.send(JSON.stringify([null, null, topic, 'broadcast', payload]));
+    if (socket !== except && channels.has(topic))
+      socket.send(JSON.stringify([null, null, topic, 'broadcast', payload]));
 }
 
 const open = async (topic: string) => (await tabs.open(1, `?${topic}`))[0] as Page;
@@ -122,4 +143,29 @@ it('tabs get their own channels through an outage, a failover and a refusal', as
   await expectOneSocket('a', 'c');
   broadcast('c', 'c1');
   await expectHeard(c, 'gap', 'gap', 'c1');
+});
+
+it("a message reaches all of the sender's tabs, and a refused one rejects", async () => {
+  const pages = [await open('d'), await open('d')] as const;
+  const send = (text: string) =>
+    pages[1].evaluate(`resource.api.send({ topic: 'd', payload: { text: '${text}' } })`);
+  for (const page of pages) await expectHeard(page, 'gap');
+  await pages[0].evaluate('button.onclick()');
+  await send('Hi');
+  for (const page of pages) await expectHeard(page, 'gap', 'Hello', 'Hi');
+  refused.add('realtime:d');
+  await expect(send('Refused')).rejects.toThrow('The broadcast failed: error');
+});
+
+it('a channel is joined again after the server closes it, as when a token expires', async () => {
+  const page = await open('e');
+  await expectHeard(page, 'gap');
+  for (const [socket, channels] of connections) {
+    const joinRef = channels.get('realtime:e');
+    if (channels.delete('realtime:e'))
+      socket.send(JSON.stringify([joinRef, joinRef, 'realtime:e', 'phx_close', {}]));
+  }
+  await expectHeard(page, 'gap', 'gap');
+  await page.evaluate('button.onclick()');
+  await expectHeard(page, 'gap', 'gap', 'Hello');
 });
