@@ -8,12 +8,14 @@ import { build } from 'esbuild';
 import { ChatRoom } from '../chat-room.ts';
 import type { SocketExample } from './socket-examples.ts';
 
+type App = Pick<SocketExample, 'html' | 'script' | 'plain' | 'createBackend'>;
+
 /** An example's page and server, on a port that stays reserved while the server is down. */
 export class Deployment {
   /** Survives restarts, as a database would. */
   readonly room = new ChatRoom();
   readonly posted: string[] = [];
-  readonly #example: SocketExample;
+  readonly #example: App;
   readonly #scripts: Readonly<Record<string, string>>;
   readonly #listener = createListener((socket) => this.#accept(socket));
   readonly #sockets = new Set<Socket>();
@@ -23,7 +25,7 @@ export class Deployment {
   /** How many connections arrived while the server was down. */
   refused = 0;
 
-  static async open(example: SocketExample): Promise<Deployment> {
+  static async open(example: App): Promise<Deployment> {
     const plain = `globalThis.shown = []; const show = (text) => shown.push(text); ${example.plain}`;
     const deployment = new Deployment(example, {
       '/main.js': await bundle(example.script),
@@ -34,7 +36,7 @@ export class Deployment {
     return deployment;
   }
 
-  private constructor(example: SocketExample, scripts: Record<string, string>) {
+  private constructor(example: App, scripts: Record<string, string>) {
     this.#example = example;
     this.#scripts = scripts;
   }

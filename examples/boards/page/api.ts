@@ -11,7 +11,8 @@ export const useAccount = () =>
 async function loadAccount(): Promise<Account | null> {
   // Read first: a board that is opened during the request may be newer than the response.
   const saved = savedBoards();
-  const response = await fetch('/api/boards');
+  // The next poll waits for this one, so a request that hangs would end the polling.
+  const response = await fetch('/api/boards', { signal: AbortSignal.timeout(10_000) });
   if (response.status === 401) return null;
   if (!response.ok) throw new Error(`The server responded with ${response.status}.`);
   const account: Account = await response.json();

@@ -74,10 +74,7 @@ test("Fast Refresh replaces the actions of the guide's room, which exists only i
 
 test("J2a: Fast Refresh restarts the guide's job with the new code, in the same term", async () => {
   const job = readSnippet('docs/guide/frameworks.md', 'function KeepAlive')
-    .replace(
-      "await fetch('/keep-alive', { signal });",
-      "runs.push('old ' + node.leadership.epoch);",
-    )
+    .replace(/await fetch.*/, "runs.push('old ' + node.leadership.epoch);")
     .replace('5000', 'Infinity');
   const edited = job
     .replace(/^import .*/gm, '')

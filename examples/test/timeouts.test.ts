@@ -1,0 +1,44 @@
+// The server never answers a recipe's first request. The tests wait for their timeouts together.
+import { chromium } from 'playwright-core';
+import { afterAll, it } from 'vitest';
+import { headlessOptions } from '../../scripts/chromium-options.mjs';
+import { readSnippet } from '../../test-support/snippet.mjs';
+import { LoginServer } from '../login/server.ts';
+import { PATIENTLY } from '../tabs.ts';
+import { Deployment } from './deployment.ts';
+
+const browser = await chromium.launch(headlessOptions());
+afterAll(() => browser.close());
+
+it.concurrent('a token refresh that hangs does not block a later tab', async (test) => {
+  const { handle } = new LoginServer({ lifeMs: Infinity });
+  let requests = 0;
+  const server = await Deployment.open({
+    html: '<p id="status"></p><p id="answer"></p><p id="error"></p>',
+    script: "import '../login/main.ts';",
+    createBackend: () => ({ handle: (...args) => requests++ > 0 && handle(...args) }),
+  });
+  test.onTestFinished(() => server.close());
+  const context = await browser.newContext();
+  const [first, later] = [await context.newPage(), await context.newPage()];
+  await first.goto(server.url);
+  await test.expect.poll(() => requests, PATIENTLY).toBeGreaterThan(0);
+  await later.goto(server.url);
+  for (const page of [first, later])
+    await test.expect.poll(() => page.textContent('#answer'), PATIENTLY).toContain('Hello');
+});
+
+it.concurrent("a request that hangs does not stop the React guide's job", async (test) => {
+  const job = readSnippet('docs/guide/frameworks.md', 'function KeepAlive');
+  let requests = 0;
+  const server = await Deployment.open({
+    html: '<main></main>',
+    script: `${job.replace('/keep-alive', '/api/keep-alive')}
+      import { createRoot } from 'react-dom/client';
+      createRoot(document.querySelector('main')).render(<KeepAlive />);`,
+    createBackend: () => ({ handle: (_, response) => requests++ > 0 && response.end() }),
+  });
+  test.onTestFinished(() => server.close());
+  await (await browser.newPage()).goto(server.url);
+  await test.expect.poll(() => requests, PATIENTLY).toBeGreaterThan(1);
+});
