@@ -230,6 +230,23 @@ describe('a proxy that restarts', () => {
   });
 });
 
+it.each([1000, 3000, 5000])(
+  'M17f: a replica that starts %i ms into the outage of a proxy does not end the wait',
+  async (ms) => {
+    const replicas = await settled(3, { minLeaderSuspicionMs: 15_000 });
+    void replicas.at(2).node?.leave();
+    await replicas.run(1000);
+    replicas.kill(replicas.at(2));
+    replicas.block((one) => one === replicas.at(0));
+    await replicas.run(ms);
+    replicas.start(replicas.at(2).url);
+    await replicas.run(12_000 - ms);
+    replicas.block(() => false);
+    await replicas.run(8000);
+    expect([replicas.gapMs, replicas.overlapMs]).toEqual([0, 0]);
+  },
+);
+
 it('M17f: a longer minLeaderSuspicionMs is added to the failover after a kill', async () => {
   const replicas = await settled(3, { minLeaderSuspicionMs: 15_000 });
   replicas.kill(replicas.at(0));
