@@ -195,15 +195,13 @@ describe('hocuspocus', () => {
     office.server.judge = () => 'write';
   });
 
-  it('Y38: a tab keeps its other document and its cursor as it moves to a plain socket', async () => {
+  it('Y35, Y38: a socket that is in use closes before it becomes a plain one', async () => {
     const office = await start('tabs');
     await office.open('first', { room: 'doc' });
-    const other = await office.open('second', { room: 'other' });
-    const duplicate = await office.begin('second', { room: 'doc', tab: other.tab });
-    await other.write('a');
-    await duplicate.write('b');
-    await office.settle();
-    await other.until({ statuses: ['connected'], closeCodes: [] });
+    const other = await office.open('second', { room: 'other', token: 'old' });
+    office.server.judge = ({ token }) => (token === 'old' ? 'deny' : 'write');
+    await office.open('second', { room: 'doc', tab: other.tab });
+    await other.until({ isSaved: false, closeCodes: [1006] });
   });
 
   it('Y34, Y38: a second tab on one document gets a plain socket, and disturbs nobody', async () => {
