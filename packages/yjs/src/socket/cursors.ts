@@ -85,7 +85,11 @@ export class Cursors {
       // The server may have removed this cursor, and then ignores it until its clock rises. A provider raises
       // its clock when it hears of its own removal.
       const { own } = document;
-      if (own && own.state !== REMOVED) this.#ends.toProvider(this.#removalOf(address, [own]));
+      if (!own || own.state === REMOVED) continue;
+      this.#ends.toProvider(this.#removalOf(address, [own]));
+      // y-websocket now announces the new clock, but a provider that is derived from it may not.
+      if (document.own === own)
+        this.#ends.toServer(this.#frameOf(address, [{ ...own, clock: own.clock + 1 }]));
     }
   }
 

@@ -6,7 +6,7 @@ import * as sync from 'y-protocols/sync';
 import type { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
 import type { ServerEnd } from './network.ts';
-import { type Editor, SimulatedOffice, textOf } from './simulated-office.ts';
+import { cursorsOf, type Editor, SimulatedOffice, textOf } from './simulated-office.ts';
 
 function documentWith(text: string): Y.Doc {
   const doc = new Y.Doc();
@@ -123,6 +123,15 @@ it('Y31a: a provider reports nothing when tabs arrive and leaders go', async () 
   (await office.document()).getText('text').insert(0, 'missed');
   await office.sim.run(3000);
   expect([events, textOf(bob)]).toEqual([[], 'missed']);
+});
+
+it('Y36: a cursor survives a move although its provider does not echo awareness updates', async () => {
+  const office = new SimulatedOffice();
+  const [, bob, outsider] = await office.openAll('ann', 'bob', '');
+  bob.awareness.off('update', (bob.provider as WebsocketProvider)._awarenessUpdateHandler);
+  office.crash('ann');
+  await office.sim.run(3000);
+  expect(cursorsOf(outsider)).toContain('bob');
 });
 
 it('Y31a: a socket that has moved asks for the changes that an update had skipped', async () => {
