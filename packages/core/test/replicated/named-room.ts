@@ -31,7 +31,10 @@ export function namedRoom(options: NamedRoomOptions = {}) {
   const executed = new Set<string>();
 
   /** Opens or reloads a page, or deploys the server. */
-  function open(id: string, { hasServer = true, hasPrefix = true, hasCopy = true } = {}) {
+  function open(
+    id: string,
+    { hasServer = true, hasPrefix = true, hasCopy = true, version = 0 } = {},
+  ) {
     const isServer = id === SERVER_ID;
     const user = userOf(id);
     const prefix = hasPrefix && !isServer && { instancePrefix: instancePrefixOf(user) };
@@ -48,6 +51,7 @@ export function namedRoom(options: NamedRoomOptions = {}) {
     Object.defineProperty(node.engine, 'topology', { value: { ...node.engine.topology, journal } });
     const state = replicated(node, 'list', [] as string[], {
       ...(!isServer && { user }),
+      ...(version > 0 && { version, migrate: (list: unknown) => list as string[] }),
       actions: {
         add(list, item: string, { from, isTimer }: ActionContext) {
           const entry = `${isTimer ? 'timer of ' : ''}${from.user}: ${item}`;

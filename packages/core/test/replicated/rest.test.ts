@@ -130,10 +130,10 @@ describe('a quiet room', () => {
 });
 
 it('M26a: a call times out on time while the room rests around it', async () => {
-  const { sim, ada } = await restedRoom();
-  // The call never reaches the engine, so neither do its retries.
-  vi.spyOn(ada.node.engine, 'send').mockReturnValue('sent');
-  const call = ada.actions.add('lost', { timeoutMs: 40_000 });
+  const { sim, open } = await restedRoom();
+  // A page that is newer than its server holds its calls back, so no retry wakes it (D24).
+  const dan = open('dan', { version: 1 });
+  const call = dan.actions.add('early', { timeoutMs: 40_000 });
   await expect(drive(sim, call, 40_100)).rejects.toMatchObject({ code: 'timeout' });
 });
 

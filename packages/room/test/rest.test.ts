@@ -24,12 +24,12 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-async function restedPage() {
+async function idlePage(options = {}) {
   const nothing = async () => undefined;
   const claim = { store: memoryStore(), verify: nothing, erase: nothing, release: nothing };
   const authorize = () => new Promise((resolve) => setTimeout(resolve, AUTHORIZE_MS, true));
   const host = new RoomHost({ ...counter, authorize } as unknown as AnyOptions, async () => claim);
-  const network = { stalledUntil: 0, sockets: [] as SlowSocket[] };
+  const network = { stalledUntil: 0, sentCount: 0, sockets: [] as SlowSocket[] };
 
   class SlowSocket extends EventTarget {
     readyState = 1;
@@ -52,6 +52,7 @@ async function restedPage() {
     }
 
     send(message: unknown): void {
+      network.sentCount += 1;
       const data = copyOf(message);
       this.#travel(1, () => host.onMessage(this.#far, data));
     }
@@ -74,6 +75,7 @@ async function restedPage() {
   const server = 'wss://app.example/rooms';
   const joining = joinRoom({
     ...counter,
+    ...options,
     cluster: 'a',
     server,
     persist: false,
@@ -93,7 +95,7 @@ const copyOf = (message: unknown) =>
 it.each(['has died', 'stalls for 3 s'])(
   'M26d: a call over a rested socket that %s is confirmed within 7 s',
   async (fault) => {
-    const { room, network, statuses } = await restedPage();
+    const { room, network, statuses } = await idlePage();
     if (fault === 'has died') for (const socket of network.sockets) socket.isDead = true;
     else network.stalledUntil = Date.now() + 3000;
     const onResult = vi.fn();
@@ -103,3 +105,14 @@ it.each(['has died', 'stalls for 3 s'])(
     expect(statuses).not.toContain('provisional');
   },
 );
+
+it.each([
+  [3, 'only a server', {}],
+  // Node has no WebRTC, so this page has no link but the one to its server.
+  [120, 'signaling too', { signaling: 'wss://signal.example/v1' }],
+])('M26b: an idle page sends %i messages a minute if it has %s', async (count, _, options) => {
+  const { network } = await idlePage(options);
+  network.sentCount = 0;
+  await vi.advanceTimersByTimeAsync(600_000);
+  expect(Math.round(network.sentCount / 10)).toBe(count);
+});
