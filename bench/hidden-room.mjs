@@ -1,5 +1,6 @@
-// Checks that a hidden, throttled tab stays in its room and lets it rest. A witness in this process is the room's
-// other member. A second browser does the same without the timer worker, and may wake its own room.
+// Checks that a hidden, throttled tab stays in its room and lets it rest. A witness in this process
+// is the room's other member. A second browser does the same without the timer worker, and may wake
+// its own room.
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
@@ -15,7 +16,10 @@ import { launchBrowser } from './tabs/browser.mjs';
 import { openSite } from './tabs/site.mjs';
 import { until } from './until.mjs';
 
-/** Chromium may take five minutes to throttle a page fully, and the control needs up to two more to show it. */
+/**
+ * Chromium may take five minutes to throttle a page fully, and the control needs up to two more to
+ * show it.
+ */
 const HIDDEN_MS = 7 * 60_000;
 const SHOWN_LIMIT_MS = 1000;
 

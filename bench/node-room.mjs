@@ -1,6 +1,6 @@
-// Rooms on Node, in a folder and in PostgreSQL, beside a bare `ws` server that saves to PostgreSQL and a
-// Hocuspocus server that stores nothing. Each server is a process of its own, and all clients share this one.
-// bench/README.md describes each measurement.
+// Rooms on Node, in a folder and in PostgreSQL, beside a bare `ws` server that saves to PostgreSQL
+// and a Hocuspocus server that stores nothing. Each server is a process of its own, and all clients
+// share this one. bench/README.md describes each measurement.
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';

@@ -1,5 +1,6 @@
-// Checks on workerd that a quiet room's Durable Object stays in memory, although one without a timer hibernates
-// after 10 s. Then one of its two pages vanishes without closing its socket, which the object must notice.
+// Checks on workerd that a quiet room's Durable Object stays in memory, although one without a
+// timer hibernates after 10 s. Then one of its two pages vanishes without closing its socket, which
+// the object must notice.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { WebSocket } from 'ws';
 import { Activity } from './quiet/activity.mjs';

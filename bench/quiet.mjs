@@ -1,5 +1,5 @@
-// Quiet rooms of three on Node and PostgreSQL, beside a Hocuspocus server that stores nothing. Each server is a
-// process, and its pages share another. bench/README.md describes each measurement.
+// Quiet rooms of three on Node and PostgreSQL, beside a Hocuspocus server that stores nothing. Each
+// server is a process, and its pages share another. bench/README.md describes each measurement.
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { WebSocketServer } from 'ws';
@@ -39,7 +39,9 @@ const COST_COLUMNS = [
   'resident, MB',
 ];
 
-/** What quiet pages cost their server and their browser, and how soon they are back after a restart. */
+/**
+ * What quiet pages cost their server and their browser, and how soon they are back after a restart.
+ */
 export async function run({ isSmoke }) {
   const plan = isSmoke ? SMOKE : FULL;
   const postgres = await startPostgres();

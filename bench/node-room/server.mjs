@@ -34,7 +34,10 @@ async function serveHocuspocus() {
   return server.address.port;
 }
 
-/** Saves each action and broadcasts the result. It has no presence, retries, leases or offline copies. */
+/**
+ * Saves each action and broadcasts the result. It has no presence, retries, leases or offline
+ * copies.
+ */
 async function serveBare() {
   const pool = await openPool();
   await pool.query(

@@ -29,7 +29,9 @@ export class Activity {
     };
   }
 
-  /** Counts the updates in which the room is not `connected`, or has fewer than `size` users online. */
+  /**
+   * Counts the updates in which the room is not `connected`, or has fewer than `size` users online.
+   */
   watchRoom(room, size) {
     room.subscribe(() => {
       if (room.status !== 'connected') this.#counts[room.status] += 1;

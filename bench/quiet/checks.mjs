@@ -1,7 +1,10 @@
 import { table } from '../statistics.mjs';
 import { KEEPALIVE_MS } from './times.mjs';
 
-/** Prints checks of the form `{ name, value, min, max }`, and fails the process if a value is out of range. */
+/**
+ * Prints checks of the form `{ name, value, min, max }`, and fails the process if a value is out of
+ * range.
+ */
 export function report(title, checks) {
   const rows = checks.map(({ name, value, min = 0, max = Infinity }) => {
     const isMet = value >= min && value <= max;

@@ -1,4 +1,5 @@
-// All the pages of one server, in rooms of three. It reports once they are open, and answers each message with a measurement.
+// All the pages of one server, in rooms of three. It reports once they are open, and answers each
+// message with a measurement.
 import { randomUUID } from 'node:crypto';
 import { WebSocket } from 'ws';
 import { visitDocument, visitRoom } from '../node-room/clients.mjs';

@@ -16,7 +16,9 @@ export function requireLogins(server: SimNode, userOf: (id: string) => string | 
   };
 }
 
-/** Gives a page that has just started free links to its sibling tabs, as `broadcastChannel()` does. */
+/**
+ * Gives a page that has just started free links to its sibling tabs, as `broadcastChannel()` does.
+ */
 export function linkSiblingsLocally(page: SimNode, deviceOf: (id: string) => unknown): void {
   const { machine } = driverOf(page);
   const linkUp = machine.linkUp.bind(machine);

@@ -1,4 +1,5 @@
-// Everything works in a room that has rested. Each test has a room of its own, because it ends the rest.
+// Everything works in a room that has rested. Each test has a room of its own, because it ends the
+// rest.
 import { afterAll, beforeAll, test, vi } from 'vitest';
 import { type Lifetime, type Site, SOON, type StartSite } from './site.ts';
 import { tapWire } from './wire.ts';
@@ -6,8 +7,9 @@ import { tapWire } from './wire.ts';
 export const WITHIN_A_MINUTE = { timeout: 60_000, interval: 100 };
 
 /**
- * Runs `setUp` before the suite's first test, and returns a getter for its result. A room takes about 15 s to rest,
- * and Vitest runs only five tests at a time, so rooms that the tests opened themselves would wait in turn.
+ * Runs `setUp` before the suite's first test, and returns a getter for its result. A room takes
+ * about 15 s to rest, and Vitest runs only five tests at a time, so rooms that the tests opened
+ * themselves would wait in turn.
  */
 export function prepare<Fixture>(setUp: (lifetime: Lifetime) => Promise<Fixture>): () => Fixture {
   const cleanUps: (() => unknown)[] = [];
@@ -69,7 +71,8 @@ export function restTests(start: StartSite): void {
     const { ann, bob } = timing();
     let length: number;
     let dueAt: number;
-    // Each stall of a busy machine postpones the rest, so a timer can fire too early to prove anything.
+    // Each stall of a busy machine postpones the rest, so a timer can fire too early to prove
+    // anything.
     do {
       length = ann.value.length;
       await ann.actions.addLater(25_000);
@@ -85,7 +88,8 @@ export function restTests(start: StartSite): void {
   test('D50: a page is authorized again at expiresAt', async ({ expect }) => {
     const { site, ann, bob } = expiring();
     const countRequests = async () => (await site.ask('requests')).length;
-    // Each of Ann's permissions lasts 30 s, so one expires after the rest, however late that begins.
+    // Each of Ann's permissions lasts 30 s, so one expires after the rest, however late that
+    // begins.
     await untilResting(ann, bob);
     const requestCount = await countRequests();
     const socketCount = ann.wire.socketCount();
@@ -172,7 +176,8 @@ export function restTests(start: StartSite): void {
         .toContainEqual(expect.objectContaining({ token }));
     await ann.actions.add('after');
     await expect.poll(() => bob.value, SOON).toEqual(['before', 'after']);
-    // If a busy machine takes longer to start the server, that is an outage, with or without a rest.
+    // If a busy machine takes longer to start the server, that is an outage, with or without a
+    // rest.
     if (downMs < 3000) expect([...ann.statuses, ...bob.statuses]).not.toContain('provisional');
   });
 

@@ -8,7 +8,10 @@ import { restTests } from './rest.ts';
 import { roomTests } from './rooms.ts';
 import { type Platform, startSite } from './site.ts';
 
-/** @param moreRestTests - Adds the platform's own tests of rested rooms, so that they share the wait. */
+/**
+ * @param moreRestTests - Adds the platform's own tests of rested rooms, so that they share the
+ * wait.
+ */
 export function describeServer(name: string, platform: Platform, moreRestTests?: () => void): void {
   describe(`a room on ${name}`, () => {
     for (const tests of [roomTests, applicationTests, forgeryTests, admissionTests, loadTests])

@@ -1,8 +1,9 @@
 import { type Frame, sizeOf } from './messages.ts';
 
 /**
- * Combines a burst of frames into a few messages, because a message between two pages costs far more
- * than a small frame does (Y43). The first frame is sent immediately, so a keystroke never waits.
+ * Combines a burst of frames into a few messages, because a message between two pages costs far
+ * more than a small frame does (Y43). The first frame is sent immediately, so a keystroke never
+ * waits.
  */
 export class Batcher<Item> {
   readonly #send: (items: Item[]) => void;

@@ -42,9 +42,9 @@ export interface NodeSocketOptions {
  * subprotocols and `user` share one connection, which the leading tab holds.
  *
  * The provider behaves as it does on a plain WebSocket. When the leader closes, crashes or hangs, the other
- * sockets stay open, and sync on the next leader's connection. On Hocuspocus, they emit `open` again.
- * Where sharing cannot work, a socket is a plain WebSocket, and logs the reason once per page. Without
- * tabs, as in server rendering, it always is.
+ * sockets stay open, and sync on the next leader's connection. On Hocuspocus, they emit `open`
+ * again. Where sharing cannot work, a socket is a plain WebSocket, and logs the reason once per
+ * page. Without tabs, as in server rendering, it always is.
  *
  * @param protocol - What the provider speaks.
  * @param options - `user`, or with y-websocket `node`.

@@ -1,4 +1,6 @@
-/** Remembers which nodes one URL of a list has led to, in order to recognize a load balancer (W8i). */
+/**
+ * Remembers which nodes one URL of a list has led to, in order to recognize a load balancer (W8i).
+ */
 export class UrlHistory {
   /** Whether the URL has been seen to lead to several nodes that run at the same time. */
   isBalanced = false;
@@ -12,7 +14,9 @@ export class UrlHistory {
     this.#isOnlyUrl = isOnlyUrl;
   }
 
-  /** Records where the URL has led. Returns true the first time that this reveals a load balancer. */
+  /**
+   * Records where the URL has led. Returns true the first time that this reveals a load balancer.
+   */
   add(instance: string): boolean {
     const instances = this.#instances;
     if (this.isBalanced || instance === instances.at(-1)) return false;

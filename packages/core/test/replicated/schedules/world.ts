@@ -148,7 +148,9 @@ export class World {
     this.history.check(isMet(), kind, detail);
   }
 
-  /** Records a violation unless the room comes to rest, so that pages send only keepalives (M26). */
+  /**
+   * Records a violation unless the room comes to rest, so that pages send only keepalives (M26).
+   */
   async expectRest(): Promise<void> {
     const { sim, history } = this;
     const pages = sim.running.filter((id) => id !== SERVER_ID);

@@ -9,7 +9,9 @@ const app = {
   cutSockets() {
     for (const socket of sockets) socket.send = () => undefined;
   },
-  /** Reports a change of visibility in this task. A real one takes too long to hit a given moment. */
+  /**
+   * Reports a change of visibility in this task. A real one takes too long to hit a given moment.
+   */
   pretend(state: DocumentVisibilityState) {
     Object.defineProperties(document, {
       hidden: { value: state === 'hidden', configurable: true },

@@ -1,4 +1,5 @@
-// Runs the guide's page that leaves while it is hidden. Only its five minutes and its server's URL are changed.
+// Runs the guide's page that leaves while it is hidden. Only its five minutes and its server's URL
+// are changed.
 import { roomIdOf } from '@doyen/core/internal';
 import { transform } from 'esbuild';
 import { beforeAll, expect, type TestContext, test } from 'vitest';

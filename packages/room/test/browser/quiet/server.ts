@@ -6,7 +6,10 @@ import { createFolder } from '../../server/site.ts';
 /** A script that declares the guide's `cinema`. */
 export const DECLARE_CINEMA = CINEMA.replace('export ', '');
 
-/** Serves the guide's cinema until the test ends. While the `gate` is closed, pages keep trying to connect. */
+/**
+ * Serves the guide's cinema until the test ends. While the `gate` is closed, pages keep trying to
+ * connect.
+ */
 export async function startCinema(context: TestContext) {
   const gate = { isOpen: true };
   const rooms = createRoomServer({
