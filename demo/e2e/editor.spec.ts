@@ -183,11 +183,11 @@ async function typeInAll(tabs: readonly EditorTab[]): Promise<string> {
   return LETTERS.slice(0, tabs.length).join('');
 }
 
-/** The result asserts that each provider has only repeated `connected`, as it does in a failover. */
+/** The result asserts that no provider has reported a status meanwhile (Y31a). */
 async function watchStatuses(tabs: readonly EditorTab[]): Promise<() => Promise<void>> {
   const watches = await Promise.all(tabs.map((tab) => tab.watchStatuses()));
   return async () => {
-    for (const statuses of watches) expect(await statuses()).toEqual(['connected']);
+    for (const statuses of watches) expect(await statuses()).toEqual([]);
   };
 }
 
