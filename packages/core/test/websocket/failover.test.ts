@@ -6,9 +6,9 @@ beforeEach(() => {
   vi.useFakeTimers();
   // Its messages would arrive in real time.
   vi.stubGlobal('MessageChannel', undefined);
-  const random = seededRandom(1, 0);
-  vi.spyOn(Math, 'random').mockImplementation(random);
+  vi.spyOn(Math, 'random').mockImplementation(seededRandom(1, 0));
   // A node takes its id and the phase of its heartbeats from here, and the times depend on both.
+  const random = seededRandom(1, 1);
   vi.spyOn(crypto, 'getRandomValues').mockImplementation((words) => {
     (words as Uint32Array).set([random() * 2 ** 32]);
     return words;
@@ -169,11 +169,11 @@ describe.each([3, 6])('when a firewall separates the leader of %i from its succe
     expect(replicas.all.map(({ node }) => node?.leadership.epoch)).toEqual(Array(count).fill(1));
   });
 
-  it('M21: the successor still takes over within 3 s of a kill', async () => {
+  it('M21: the successor still takes over within 2.5 s of a kill', async () => {
     const replicas = await separated();
     replicas.kill(replicas.at(0));
     await replicas.run(6000);
-    expect(replicas.gapMs).toBeLessThanOrEqual(3000);
+    expect(replicas.gapMs).toBeLessThanOrEqual(2500);
     expect([replicas.working.length, replicas.overlapMs]).toEqual([1, 0]);
   });
 });
