@@ -1,3 +1,5 @@
+import { SERVER_ID } from '../../base/member.ts';
+import type { MeshEngine } from '../../engines/mesh/mesh-engine.ts';
 import type { Observation } from './checkers.ts';
 import type { SimPlace } from './sim-environment.ts';
 import type { SimHost } from './sim-host.ts';
@@ -74,7 +76,11 @@ export class SimProcess {
     const { node, host } = this;
     // Read before any of the node's tasks run: the getter itself must detect the elapsed time.
     const { isSelf } = node.leadership;
-    this.#observe({ type: 'stalled', node, isSelf, stalledMs: host.now() - this.#stalledAt });
+    // A resting server has no timer to notice a pause with, and runs no job (M26a).
+    const isRestingServer =
+      this.id === SERVER_ID && !(node.engine as MeshEngine).driver.machine.hasDeadline;
+    if (!isRestingServer)
+      this.#observe({ type: 'stalled', node, isSelf, stalledMs: host.now() - this.#stalledAt });
     const wasFrozen = this.#isFrozen;
     if (wasFrozen) this.#observe({ type: 'frozen', node, isSelf });
     this.#isFrozen = false;
