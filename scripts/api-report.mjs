@@ -2,7 +2,6 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { CompilerState, Extractor, ExtractorConfig } from '@microsoft/api-extractor';
-import { checkInternalApi } from './release/internal-api.mjs';
 import { root } from './workspace.mjs';
 
 const isUpdate = process.argv.includes('--update');
@@ -33,7 +32,6 @@ for (const config of configs) {
 if (process.exitCode && !isUpdate) {
   console.error('If the API change is intended, run `npm run api:update` and commit the reports.');
 }
-checkInternalApi();
 
 function checkObsoleteReports(folder) {
   for (const name of readdirSync(folder).filter((file) => file.endsWith('.api.md'))) {
@@ -50,18 +48,14 @@ function checkObsoleteReports(folder) {
 function configsOf(folder) {
   const packageJsonFullPath = path.join(folder, 'package.json');
   const { exports } = JSON.parse(readFileSync(packageJsonFullPath, 'utf8'));
-  return (
-    Object.entries(exports)
-      .filter(([, { types }]) => types)
-      // Only the core's internal API is used across versions.
-      .filter(([entry]) => entry !== './internal' || path.basename(folder) === 'core')
-      .map(([entry, { types }]) =>
-        ExtractorConfig.prepare({
-          packageJsonFullPath,
-          configObject: settings(folder, entry, types),
-        }),
-      )
-  );
+  return Object.entries(exports)
+    .filter(([entry, { types }]) => types && entry !== './internal')
+    .map(([entry, { types }]) =>
+      ExtractorConfig.prepare({
+        packageJsonFullPath,
+        configObject: settings(folder, entry, types),
+      }),
+    );
 }
 
 function settings(folder, entry, types) {
