@@ -1,6 +1,7 @@
 // Runs the real page and the real server in virtual time, over sockets with round trips of 300 ms.
-import { roomAt, type ServerSocket } from '@doyen/core/internal';
+import { roomAt } from '@doyen/core/internal';
 import { memoryStore } from '@doyen/core/store';
+import type { ServerSocket } from '@doyen/core/websocket';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { joinRoom } from '../src/join-room.ts';
 import { RoomHost } from '../src/server/room-host.ts';

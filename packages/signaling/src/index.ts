@@ -4,5 +4,6 @@
  *
  * @packageDocumentation
  */
-export { roomIdOf } from '@doyen/core/internal';
+export { roomIdOf } from '@doyen/core/websocket';
+export type { WebSocketConstructor } from './client/socket.ts';
 export type { IceServer } from './protocol/protocol.ts';

@@ -16,6 +16,6 @@ export {
   type SignalingEventMap,
   StateChangeEvent,
 } from './client/events.ts';
-export type { SocketEvent, WebSocketConstructor, WebSocketLike } from './client/socket.ts';
+export type { SocketEvent, WebSocketLike } from './client/socket.ts';
 export type { ErrorCode, LeftReason, PeerInfo } from './protocol/protocol.ts';
 export { isIceServers, MIN_RENEWAL_INTERVAL_MS } from './protocol/protocol.ts';

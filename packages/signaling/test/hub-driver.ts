@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Removal } from '@doyen/core/internal';
+import type { Removal } from '@doyen/core/websocket';
 import { type Effect, Hub, type HubState, type LogEvent, type Verdict } from '../src/hub/hub.ts';
 import { resolveLimits, type SignalingLimits } from '../src/hub/limits.ts';
 import { PING, PONG } from '../src/protocol/protocol.ts';

@@ -4,6 +4,7 @@
  * @packageDocumentation
  */
 export type { Journal } from '../base/journal.ts';
+export type { DurableObjectStorage } from './durable-object-storage.ts';
 export { durableObjectStore } from './durable-object-store.ts';
 export { fileStore } from './file-store.ts';
 export { type IndexedDbStoreOptions, indexedDbStore } from './indexed-db-store.ts';

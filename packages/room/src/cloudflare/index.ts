@@ -3,8 +3,7 @@
  *
  * @packageDocumentation
  */
-export type { AuthorizeRequest, Permission } from '@doyen/core/internal';
-export { roomIdOf } from '@doyen/core/internal';
+export { type AuthorizeRequest, type Permission, roomIdOf } from '@doyen/core/websocket';
 export type {
   BaseServerOptions,
   RoomChange,

@@ -1,11 +1,5 @@
-import {
-  formatValue,
-  isLoopback,
-  isOriginAllowed,
-  type Origins,
-  PROXY_HEADERS,
-  roomIdOf,
-} from '@doyen/core/internal';
+import { formatValue, isLoopback, isOriginAllowed, PROXY_HEADERS } from '@doyen/core/internal';
+import { type Origins, roomIdOf } from '@doyen/core/websocket';
 import type { RoomRequest } from './types.ts';
 
 /** A WebSocket request, as the platform has received it. */

@@ -1,5 +1,5 @@
-import type { AuthorizeRequest, Origins, Permission } from '@doyen/core/internal';
 import type { Actions, Immutable, ReplicatedOptions } from '@doyen/core/replicated';
+import type { AuthorizeRequest, Origins, Permission } from '@doyen/core/websocket';
 
 /** What a room's `authorize` receives: the same as a signaling server's, and more. */
 export interface RoomRequest extends AuthorizeRequest {

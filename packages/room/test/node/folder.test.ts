@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { roomIdOf } from '@doyen/core/internal';
+import { roomIdOf } from '@doyen/core/websocket';
 import { type TestContext, test, vi } from 'vitest';
 import { FolderStorage } from '../../src/node/folder.ts';
 import { createRoomServer } from '../../src/node/index.ts';

@@ -1,7 +1,7 @@
 // Several processes share one database, behind a balancer that takes turns.
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { roomIdOf } from '@doyen/core/internal';
+import { roomIdOf } from '@doyen/core/websocket';
 import type { Plugin } from 'esbuild';
 import pg from 'pg';
 import { afterAll, type TestContext, test } from 'vitest';

@@ -1,6 +1,6 @@
 // What an application needs around its rooms: its login, its own tables, and deleting.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { roomIdOf } from '@doyen/core/internal';
+import { roomIdOf } from '@doyen/core/websocket';
 import { test } from 'vitest';
 import { createSecret } from '../../src/index.ts';
 import { knock, type Site, SOON, type StartSite } from './site.ts';

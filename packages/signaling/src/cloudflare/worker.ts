@@ -4,8 +4,8 @@
  * @packageDocumentation
  */
 
-import type { Removal } from '@doyen/core/internal';
 import { checkRemoval } from '@doyen/core/internal';
+import type { Removal } from '@doyen/core/websocket';
 import { warnIfTurnIsOpen } from '../hub/access.ts';
 import { roomOf } from '../hub/gate.ts';
 import {
@@ -16,7 +16,7 @@ import {
 } from './durable-room.ts';
 import type { RoomContext, RoomNamespace } from './types.ts';
 
-export type { AuthorizeRequest, Permission, Removal } from '@doyen/core/internal';
+export type { AuthorizeRequest, Permission, Removal } from '@doyen/core/websocket';
 export type { HubMetrics, LogEvent } from '../hub/hub.ts';
 export type { SignalingLimits } from '../hub/limits.ts';
 export type { TurnOptions } from '../hub/turn.ts';

@@ -1,4 +1,4 @@
-import type { Removal } from '@doyen/core/internal';
+import type { Removal } from '@doyen/core/websocket';
 
 interface PendingRemoval {
   readonly who: Removal;

@@ -1,4 +1,5 @@
-import { byteLength, type Removal } from '@doyen/core/internal';
+import { byteLength } from '@doyen/core/internal';
+import type { Removal } from '@doyen/core/websocket';
 import {
   type Arrival,
   type Effect,

@@ -1,4 +1,4 @@
-import type { Removal } from '@doyen/core/internal';
+import type { Removal } from '@doyen/core/websocket';
 import type { HelloMessage } from '../protocol/client-messages.ts';
 import type { SignalingLimits } from './limits.ts';
 import type { Member } from './room.ts';

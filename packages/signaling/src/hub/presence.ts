@@ -1,4 +1,4 @@
-import type { Removal } from '@doyen/core/internal';
+import type { Removal } from '@doyen/core/websocket';
 import type { LeftReason, ServerMessage } from '../protocol/protocol.ts';
 import type { Ids } from './ids.ts';
 import type { SignalingLimits } from './limits.ts';

@@ -1,4 +1,4 @@
-import type { Removal } from '@doyen/core/internal';
+import type { Removal } from '@doyen/core/websocket';
 import type { HubMetrics } from '../../src/hub/hub.ts';
 import type { OptionsName } from './options.ts';
 

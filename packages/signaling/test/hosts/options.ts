@@ -1,4 +1,4 @@
-import type { AuthorizeRequest } from '@doyen/core/internal';
+import type { AuthorizeRequest } from '@doyen/core/websocket';
 import type { AccessOptions } from '../../src/hub/access.ts';
 
 /** What the hooks below have received since this was last drained. */

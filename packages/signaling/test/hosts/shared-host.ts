@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { Removal } from '@doyen/core/internal';
+import type { Removal } from '@doyen/core/websocket';
 import type { HubMetrics } from '../../src/hub/hub.ts';
 import {
   type Backplane,

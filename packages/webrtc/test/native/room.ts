@@ -1,5 +1,5 @@
 import type { Lane, Transport } from '@doyen/core';
-import type { WebSocketConstructor } from '@doyen/signaling/internal';
+import type { WebSocketConstructor } from '@doyen/signaling';
 import {
   createSignalingServer,
   type SignalingServer,

@@ -1,6 +1,6 @@
 // Runs the guide's page that leaves while it is hidden. Only its five minutes and its server's URL
 // are changed.
-import { roomIdOf } from '@doyen/core/internal';
+import { roomIdOf } from '@doyen/core/websocket';
 import { transform } from 'esbuild';
 import { beforeAll, expect, type TestContext, test } from 'vitest';
 import { EVENTUALLY } from '../../../../../test-support/browsers/chromium-fixture.ts';
