@@ -2,7 +2,8 @@
 
 const CORE = '^packages/core/src/';
 const MACHINE = `${CORE}engines/mesh/machine/`;
-const ROOM_SERVER = '^packages/room/src/(server|cloudflare|node)/';
+const ROOM = '^packages/room/src/';
+const ROOM_SERVER = `${ROOM}(server|cloudflare|node)/`;
 
 /** The machine's layers, lowest first. Files outside them, such as machine.ts, may import any layer. */
 const MACHINE_LAYERS = [
@@ -51,17 +52,11 @@ const rules = [
     to: { path: `${CORE}testing/` },
   },
 
-  ...folders('package', '^packages/', ['core/'], { webrtc: ['signaling/'], room: ['webrtc/'] }),
-  {
-    name: 'room-server-imports-no-page-code-or-other-platform',
-    from: { path: ROOM_SERVER },
-    to: { path: '^packages/(room|webrtc)/', pathNot: '^packages/room/src/(server|$1)/' },
-  },
-  {
-    name: 'room-page-imports-no-server-code',
-    from: { pathNot: ROOM_SERVER },
-    to: { path: ROOM_SERVER },
-  },
+  ...folders('package', '^packages/', ['core/'], {
+    webrtc: ['signaling/'],
+    room: ['webrtc/'],
+    react: ['room/'],
+  }),
 
   ...folders('core', CORE, ['base/'], {
     base: [],
@@ -73,7 +68,7 @@ const rules = [
     store: ['platform/'],
     fence: ['store/'],
     engines: ['node/', 'transport/', 'store/', 'platform/'],
-    features: ['node/', 'store/', 'platform/', 'engines/tabs/'],
+    features: ['node/', 'platform/', 'engines/tabs/'],
     testing: ['.*'],
   }),
   only('core-engines-mesh', CORE, 'engines/mesh/', ['(base|node|transport|store|platform)/']),
@@ -81,11 +76,6 @@ const rules = [
     '(base|node|transport|platform|engines/mesh)/',
   ]),
   only('core-features-service', CORE, 'features/service/', ['(base|node)/']),
-  only('core-features-replicated', CORE, 'features/replicated/', ['(base|node|store|platform)/']),
-  only('core-features-presence', CORE, 'features/presence/', [
-    '(base|node)/',
-    'features/replicated/(types|value/json)',
-  ]),
   only('core-features-shared', CORE, 'features/shared/', [
     '(base|node|platform|engines/tabs|features/service)/',
   ]),
@@ -113,12 +103,32 @@ const rules = [
     only('machine-strategies', MACHINE, `election/${strategy}/`, MACHINE_LAYERS),
   ),
 
+  ...folders('room', ROOM, [], {
+    replicated: [],
+    presence: ['replicated/(types|value/json)'],
+    transport: [],
+    server: ['replicated/', 'presence/', 'transport/room-protocol'],
+    cloudflare: ['server/', 'replicated/', 'transport/room-protocol'],
+    node: ['server/', 'replicated/', 'transport/room-protocol'],
+  }),
+  {
+    name: 'only-the-page-of-a-room-uses-webrtc',
+    from: { path: `${ROOM}[^/]+/` },
+    to: { path: '^packages/webrtc/' },
+  },
+  {
+    name: 'room-page-imports-no-server-code',
+    from: { pathNot: ROOM_SERVER },
+    to: { path: ROOM_SERVER },
+  },
   {
     name: 'replication-protocol-is-free-of-io',
-    from: { path: `${CORE}features/replicated/(protocol|transfer|value)/` },
+    from: { path: `${ROOM}replicated/(protocol|transfer|value)/` },
     to: {
-      path: CORE,
-      pathNot: `${CORE}(base/|features/replicated/(protocol/|transfer/|value/|types))`,
+      pathNot: [
+        `${ROOM}replicated/(protocol/|transfer/|value/|(base|types)\\.ts$)`,
+        'node_modules/(lib0|mutative|valibot)/',
+      ],
     },
   },
 

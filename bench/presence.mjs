@@ -25,8 +25,8 @@ export async function run({ isSmoke }) {
   table(['moving', 'route', 'delay: p50, ms', 'p95', 'updates a second', 'messages a second'], []);
   await measureDirect(plan.sizes[0], plan);
   for (const size of plan.sizes) await measureServer(size, plan);
-  const state = [use('@doyen/core', ['join']), use('@doyen/core/replicated', ['replicated'])];
-  const both = [...state, use('@doyen/core/internal', ['openPresence'])];
+  const state = [use('@doyen/core', ['join']), use('@doyen/room/replicated', ['replicated'])];
+  const both = [...state, use('../packages/room/dist/presence/presence.js', ['openPresence'])];
   const addedKb = ((await gzipBytes(both)) - (await gzipBytes(state))) / 1000;
   console.log(`\nPresence adds ${addedKb.toFixed(1)} kB, gzipped.`);
   // The PeerJS server has timers that cannot be stopped.

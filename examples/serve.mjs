@@ -89,21 +89,21 @@ export async function importServer(name, entry = 'server.ts') {
  * @returns {import('vite').InlineConfig}
  */
 function viteConfig(name, entries) {
-  const core = coreSources();
+  const prebundled = ['core', 'room'].flatMap(pageEntryPoints);
   return {
     configFile: false,
     logLevel: 'warn',
     // Use the packages' sources.
     resolve: {
       conditions: ['doyen-source', 'module', 'browser', 'development|production'],
-      alias: core.map(({ id, file }) => ({ find: new RegExp(`^${id}$`), replacement: file })),
+      alias: prebundled.map(({ id, file }) => ({ find: new RegExp(`^${id}$`), replacement: file })),
     },
     cacheDir: path.join(root, name, 'node_modules/.vite'),
     optimizeDeps: {
       entries,
-      // Prebundle the core like an installed package, or each tab would load hundreds of modules.
-      include: core.map(({ id }) => id),
-      // The cache would not notice a change to its sources.
+      // Prebundle them like installed packages, or each tab would load hundreds of modules.
+      include: prebundled.map(({ id }) => id),
+      // The cache would not notice a change to their sources.
       force: true,
       // The databases find their .wasm files relative to their own URLs, so they must not be prebundled.
       exclude: ['@sqlite.org/sqlite-wasm', '@electric-sql/pglite'],
@@ -111,13 +111,17 @@ function viteConfig(name, entries) {
   };
 }
 
-/** The entry points of `@doyen/core`, which Vite cannot resolve from this folder. */
-function coreSources() {
-  const folder = path.join(root, '../packages/core');
+/**
+ * The entry points of a package that a page can import, which Vite cannot resolve from this folder.
+ *
+ * @param {string} name
+ */
+function pageEntryPoints(name) {
+  const folder = path.join(root, '../packages', name);
   const { exports } = JSON.parse(readFileSync(path.join(folder, 'package.json'), 'utf8'));
   return Object.entries(exports).flatMap(([subpath, { 'doyen-source': source }]) =>
-    source
-      ? [{ id: path.posix.join('@doyen/core', subpath), file: path.join(folder, source) }]
+    source && !['./node', './cloudflare'].includes(subpath)
+      ? [{ id: path.posix.join('@doyen', name, subpath), file: path.join(folder, source) }]
       : [],
   );
 }

@@ -15,7 +15,7 @@ export const APPS = {
   sharedSocket: { '@doyen/yjs': ['sharedSocket'] },
   tabs: TABS,
   'tabs + service': { ...TABS, ...SERVICE },
-  'tabs + replicated': { ...TABS, '@doyen/core/replicated': ['replicated'] },
+  'tabs + replicated': { ...TABS, '@doyen/room/replicated': ['replicated'] },
   mesh: { '@doyen/core': ['join', 'memory'] },
   'mesh + quorum': { '@doyen/core': ['join', 'memory', 'quorum'] },
   'mesh + service': { '@doyen/core': ['join', 'memory'], ...SERVICE },

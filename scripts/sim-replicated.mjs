@@ -5,13 +5,14 @@ import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 import { root } from './workspace.mjs';
 
-const directory = path.join(root, 'packages/core/test/replicated/schedules');
+const directory = path.join(root, 'packages/room/test/replicated/schedules');
 const outfile = path.join(root, `.cache/sim-replicated-${process.pid}.mjs`);
 await build({
   entryPoints: [path.join(directory, 'main.ts')],
   bundle: true,
   platform: 'node',
   format: 'esm',
+  conditions: ['doyen-source'],
   external: ['esbuild'],
   define: { 'import.meta.dirname': JSON.stringify(directory) },
   outfile,

@@ -53,7 +53,7 @@ async function measure({ Crowd, replicated }, { size, capacity }, seed) {
 async function loadRig() {
   const contents = `
     export { Crowd } from './test-support/crowd/crowd.ts';
-    export { replicated } from './packages/core/src/features/replicated/index.ts';`;
+    export { replicated } from './packages/room/src/replicated/index.ts';`;
   const { outputFiles } = await build({
     stdin: { contents, resolveDir: fileURLToPath(new URL('../..', import.meta.url)) },
     bundle: true,

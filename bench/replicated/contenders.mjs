@@ -1,7 +1,7 @@
 // Three ways to share a table of rows, and to change one number in it from any member.
 
-import { replicated } from '@doyen/core/replicated';
 import { service } from '@doyen/core/service';
+import { replicated } from '@doyen/room/replicated';
 import * as Y from 'yjs';
 import { state } from '../../packages/core/dist/features/service/state.js';
 

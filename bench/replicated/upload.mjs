@@ -1,6 +1,7 @@
 // What the host of a busy room sends, in the simulator. Its nodes have the settings of `joinRoom()`.
-import { replicated } from '@doyen/core/replicated';
+
 import { simulate } from '@doyen/core/testing';
+import { replicated } from '@doyen/room/replicated';
 
 const ACTIONS_PER_SECOND = 10;
 const MEASURED_SECONDS = 2;

@@ -1,11 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import net from 'node:net';
+import { join } from '@doyen/core';
 import { WebSocket } from 'ws';
+import { instancePrefixOf } from '../../packages/room/dist/replicated/protocol/users.js';
+import { roomServer } from '../../packages/room/dist/transport/room-server.js';
 import { BOARD } from './board.mjs';
 import { importFromCheckout } from './checkout.mjs';
 
-const { join } = await importFromCheckout('@doyen/core');
-const { instancePrefixOf, roomServer } = await importFromCheckout('@doyen/core/internal');
 const { joinRoom } = await importFromCheckout('@doyen/room');
 const { PORT } = process.env;
 

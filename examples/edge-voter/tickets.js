@@ -1,6 +1,6 @@
 // The browsers and the Durable Object all run this file.
 import { quorum } from '@doyen/core';
-import { replicated } from '@doyen/core/replicated';
+import { replicated } from '@doyen/room/replicated';
 
 /** The options for `join()` that every voter has in common. */
 export const VOTERS = { cluster: 'voters', election: quorum({ voters: ['ada', 'bob', 'edge'] }) };

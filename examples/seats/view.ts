@@ -1,5 +1,5 @@
 import type { DoyenNode } from '@doyen/core';
-import type { Replicated } from '@doyen/core/replicated';
+import type { Replicated } from '@doyen/room/replicated';
 import { attempt, element } from '../page.ts';
 import type { Booking } from './seats.ts';
 

@@ -8,7 +8,6 @@ import { root } from '../workspace.mjs';
 const ENTRY = `export * from './features/shared/index.js';
 export * from './engines/tabs/index.js';
 export * from './features/service/index.js';
-export * from './features/replicated/index.js';
 export { indexedDbStore, memoryStore } from './store/index.js';
 export { createFenceStore, FencedError, httpFence, indexedDbFence } from './fence/index.js';
 `;

@@ -1,5 +1,5 @@
 import type { DoyenNode } from '@doyen/core';
-import { replicated } from '@doyen/core/replicated';
+import { replicated } from '@doyen/room/replicated';
 import { decodePixels, isTile, type Picture, pictureKey, tileArea } from '../rendering/picture.ts';
 
 /** Everything that must survive a failover. */

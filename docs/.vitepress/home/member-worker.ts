@@ -1,5 +1,5 @@
-import { replicated } from '@doyen/core/replicated';
 import { join } from '@doyen/core/tabs';
+import { replicated } from '@doyen/room/replicated';
 import type { Command, Report } from './protocol.ts';
 
 addEventListener('message', ({ data }: MessageEvent<Command>) => {

@@ -1,5 +1,5 @@
 // The example's page, plus a customer that reports to the test.
-import { identifyDevice } from '../../../packages/core/src/features/replicated/runtime/device.ts';
+import { identifyDevice } from '../../../packages/room/src/replicated/runtime/device.ts';
 import { customer as owner, seats } from '../main.ts';
 
 export type Report =

@@ -35,10 +35,13 @@ export type {
   FaultEvent,
   GapEvent,
   LeaderChangeEvent,
+  Listener,
+  ListenerOptions,
   MemberEvent,
   MemberLeaveEvent,
   StateChangeEvent,
 } from './node/event.ts';
+export { TypedEventTarget } from './node/event.ts';
 export type { Inspection } from './node/inspection.ts';
 export type { LeadOptions, Work } from './node/lead.ts';
 export type { Leadership, LeadershipEventMap } from './node/leadership.ts';

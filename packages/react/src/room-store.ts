@@ -1,5 +1,5 @@
 import type { DoyenNode, FaultEvent } from '@doyen/core';
-import type { Replicated, RollbackEvent } from '@doyen/core/replicated';
+import type { Replicated, RollbackEvent } from '@doyen/room/replicated';
 
 type Observed = (typeof OBSERVED)[number];
 type Source = Pick<Replicated<unknown>, Observed | 'ready' | 'subscribe'> & {

@@ -1,4 +1,4 @@
-import type { Presence, PresenceEntry } from '@doyen/core/internal';
+import type { Presence, PresenceEntry } from '@doyen/room';
 import { useSelection } from './use-selection.ts';
 
 /**

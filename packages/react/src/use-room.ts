@@ -1,6 +1,6 @@
 // Import only types, so that applications without rooms bundle neither mutative nor WebRTC.
 import type { DoyenNode } from '@doyen/core';
-import type { Replicated } from '@doyen/core/replicated';
+import type { Replicated } from '@doyen/room/replicated';
 import { useSyncExternalStore } from 'react';
 import { RoomStore } from './room-store.ts';
 import { type Pool, useJoined } from './use-joined.ts';

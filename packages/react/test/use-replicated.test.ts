@@ -1,9 +1,9 @@
 // @vitest-environment jsdom
 import { isDeepStrictEqual } from 'node:util';
-import { replicated } from '@doyen/core/replicated';
 import { join } from '@doyen/core/tabs';
 import { type FakeTabs, fakeTabs } from '@doyen/core/testing';
 import { useReplicated, useReplicatedReady } from '@doyen/react';
+import { replicated } from '@doyen/room/replicated';
 import {
   act,
   cleanup,

@@ -1,9 +1,9 @@
 // @vitest-environment jsdom
 import { MemoryNetwork, memory, type TransportHandler } from '@doyen/core';
-import type { ActionContext } from '@doyen/core/replicated';
 import { memoryStore } from '@doyen/core/store';
 import { type RoomJoinOptions, useNow, usePresence, useRoom, useRoomProgress } from '@doyen/react';
 import { joinRoom } from '@doyen/room';
+import type { ActionContext } from '@doyen/room/replicated';
 import { act, cleanup, configure, renderHook, waitFor } from '@testing-library/react';
 import { createElement } from 'react';
 import { renderToString } from 'react-dom/server';

@@ -1,11 +1,12 @@
 // Runs the real page and the real server in virtual time, over sockets with round trips of 300 ms.
-import { roomAt } from '@doyen/core/internal';
+
 import { memoryStore } from '@doyen/core/store';
 import type { ServerSocket } from '@doyen/core/websocket';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { joinRoom } from '../src/join-room.ts';
 import { RoomHost } from '../src/server/room-host.ts';
 import type { AnyOptions } from '../src/server/types.ts';
+import { roomAt } from '../src/transport/room-protocol.ts';
 
 const ONE_WAY_MS = 150;
 const AUTHORIZE_MS = 500;

@@ -1,12 +1,12 @@
 import { join, MemoryNetwork, memory, type Term } from '@doyen/core';
 import { httpFence, memoryFence, storeFence } from '@doyen/core/fence';
-import { replicated } from '@doyen/core/replicated';
 import { eventStream, service } from '@doyen/core/service';
 import { shared } from '@doyen/core/shared';
 import { memoryStore } from '@doyen/core/store';
 import { fakeTabs } from '@doyen/core/testing';
 import { broadcastChannel } from '@doyen/core/transport';
 import { websocket } from '@doyen/core/websocket';
+import { replicated } from '@doyen/room/replicated';
 import { expect, onTestFinished, test } from 'vitest';
 import { isReactive, reactive } from 'vue';
 import * as Y from 'yjs';

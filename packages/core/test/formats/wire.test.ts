@@ -10,11 +10,6 @@ import {
 import { valueCodec } from '../../src/engines/mesh/value-codec.ts';
 import { createTabsNode } from '../../src/engines/tabs/join.ts';
 import { isMessage as isTabMessage } from '../../src/engines/tabs/message.ts';
-import { decodeMessage } from '../../src/features/replicated/runtime/network.ts';
-import { decodeFrame } from '../../src/features/replicated/transfer/frames.ts';
-import { unpack } from '../../src/features/replicated/transfer/packing.ts';
-import { fingerprintOf } from '../../src/features/replicated/value/fingerprint.ts';
-import type { Json } from '../../src/features/replicated/value/json.ts';
 import { isMessage as isServiceMessage } from '../../src/features/service/protocol/messages.ts';
 import { Payloads } from '../../src/features/service/protocol/payload.ts';
 import { unpackError } from '../../src/features/service/protocol/remote-error.ts';
@@ -27,10 +22,7 @@ import { isHere, isLinkMessage } from '../../src/transport/broadcast/message.ts'
 import { Reassembler } from '../../src/transport/frames.ts';
 import { SharedSecret } from '../../src/transport/proof.ts';
 import { Handshake } from '../../src/transport/websocket/handshake.ts';
-import { readTicket, roomAt } from '../../src/transport/websocket/room-protocol.ts';
 import { BrowserHarness } from '../sim/browser-harness.ts';
-
-const utf8 = (text: string) => new TextEncoder().encode(text);
 
 describe('messages of 0.1', () => {
   it.each(samples<Encoded>('0.1/mesh'))('mesh: $message.type', ({ bytes, message }) => {
@@ -77,23 +69,6 @@ describe('messages of 0.1', () => {
     });
   });
 
-  it.each(samples('0.1/replicated'))('replicated: $type', (message) => {
-    expect(decodeMessage('list', utf8(JSON.stringify(['list', message])))).toEqual(message);
-  });
-
-  it.each([
-    { type: 'part', kind: 'accept', id: 1, round: 2, offset: 3, total: 9, sources: [4] },
-    { type: 'part-ack', kind: 'calls', id: 1, round: 2, received: 3, problem: 'gap' },
-  ])('replicated: $type', (header) => {
-    const frame = decodeFrame(utf8(`["list",${JSON.stringify(header)}]\nab`));
-    expect(frame).toEqual(['list', { ...header, bytes: utf8('ab') }]);
-  });
-
-  it('replicated: a packed transfer', () => {
-    const packed = fromHex('0000000100000000000000020000000378');
-    expect(unpack(packed, [utf8('abcdef')])).toEqual(utf8('xcde'));
-  });
-
   it('links: a control frame between two data frames', () => {
     const frames = new Reassembler();
     expect(frames.push(new Uint8Array(65_536).fill(3))).toBe('partial');
@@ -128,23 +103,6 @@ describe('messages of 0.1', () => {
     handshake.receive('{"v":1,"id":"a","instance":"a1","nonce":"n"}');
     handshake.receive(secret.prove('socket', role, 'shop', 'a', 'a1', 'n', 'b1', nonce).buffer);
     expect(handshake.peer).toMatchObject({ id: 'a', instance: 'a1' });
-  });
-
-  it('WebSocket: tickets for a public and a private room', () => {
-    const room = 'Ex2UJeat5xwGHl_etkl8Xq413wdhLr0aYKnlQ63yn_Q';
-    expect(roomAt('wss://example.com/shop')).toBe(room);
-    expect(readTicket('{"v":1,"cluster":"shop","token":"t"}', room)).toEqual({
-      cluster: 'shop',
-      token: 't',
-    });
-    const key = new SharedSecret('secret').roomKey('shop');
-    const privateRoom = String(
-      roomAt('wss://example.com/private:7OtcvFTDQLhrwnuYuVNODsxjxLaTvtEuQIPXyUg9bik'),
-    );
-    expect(readTicket(`{"v":1,"cluster":"shop","key":"${key}"}`, privateRoom)).toEqual({
-      cluster: 'shop',
-      key,
-    });
   });
 
   it('fences: the HTTP header', () => {
@@ -199,12 +157,4 @@ describe('names and hashes of 0.1', () => {
     const record = { instance: 'a1', incarnation: 2, claimed: 7 } as MemberRecord;
     expect([hashRecord(record), hashClaim(record)]).toEqual([240652458, 181809823]);
   });
-
-  // With another fingerprint, a saved call would be rejected as a conflict when it is replayed.
-  it.each(samples<[Json, Json, string]>('0.1/fingerprints'))(
-    'changing %j to %j has the same fingerprint',
-    (before, after, fingerprint) => {
-      expect(fingerprintOf({ a: before }, { a: after }, [['a']])).toBe(fingerprint);
-    },
-  );
 });

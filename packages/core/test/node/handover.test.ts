@@ -1,34 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { replicated } from '../../src/features/replicated/index.ts';
 import { service } from '../../src/features/service/index.ts';
 import type { Feature } from '../../src/node/feature.ts';
-import { type SimulateOptions, type Simulation, simulate } from '../../src/testing/index.ts';
+import type { Simulation } from '../../src/testing/index.ts';
 import { ENGINES, faultsOf, settle } from '../service/simulated-service.ts';
+import { leaderOf, start, termsWithin } from './handovers.ts';
 
 const MINUTE = 60_000;
-const leaderOf = (sim: Simulation) => sim.running.find((id) => sim.node(id).leadership.isSelf);
-const openState = (sim: Simulation, id: string, version: number) =>
-  replicated(sim.node(id), 'list', [] as string[], {
-    version,
-    actions: { add: (list, item: string) => list.push(item) },
-  });
 const handoversOf = (sim: Simulation, id: string) =>
   sim
     .node(id)
     .inspect()
     .handovers.map(({ reason, target, outcome }) => `${reason} ${target} ${outcome}`);
-
-/** Counts the terms that start, on any node, during the next `ms`. */
-async function termsWithin(sim: Simulation, ms: number): Promise<number> {
-  let count = 0;
-  for (const id of sim.ids) {
-    sim.node(id).leadership.addEventListener('change', ({ leader }) => {
-      if (leader?.id === id) count += 1;
-    });
-  }
-  await sim.run(ms);
-  return count;
-}
 
 /** A feature that always wants every other member to lead. */
 function restless(sim: Simulation, id: string): Feature {
@@ -36,34 +18,8 @@ function restless(sim: Simulation, id: string): Feature {
 }
 
 describe.each(ENGINES)('the handover policy over the %s engine', (engine) => {
-  async function start(options: Partial<SimulateOptions> = {}): Promise<Simulation> {
-    const sim = simulate({ engine, seed: 1, nodes: 2, jitter: false, ...options });
-    await sim.run(5000);
-    expect(leaderOf(sim)).toBe('n1');
-    return sim;
-  }
-
-  it('A2: a failing service beside an outdated state settles where both work', async () => {
-    const sim = await start();
-    const db = service(sim.node('n1'), 'db', () => ({ who: () => 'n1' }));
-    service(sim.node('n2'), 'db', () => Promise.reject(new Error('broken release')));
-    openState(sim, 'n1', 0);
-    const list = openState(sim, 'n2', 1);
-    expect(await termsWithin(sim, 20 * MINUTE)).toBe(2);
-    expect(await settle(sim, db.who())).toBe('n1');
-    expect(await settle(sim, list.actions.add('a'))).toBe(1);
-  });
-
-  it('A2: preferVisible does not move leadership to outdated code', async () => {
-    const sim = await start({ preferVisible: { afterMs: 1000 } });
-    openState(sim, 'n1', 1);
-    openState(sim, 'n2', 0);
-    sim.hide('n1');
-    expect(await termsWithin(sim, 10 * MINUTE)).toBe(0);
-  });
-
   it('A2: preferVisible waits until the visible member has the working services', async () => {
-    const sim = await start({ preferVisible: { afterMs: 1000 } });
+    const sim = await start({ engine, preferVisible: { afterMs: 1000 } });
     service(sim.node('n1'), 'db', () => ({}));
     sim.hide('n1');
     expect(await termsWithin(sim, MINUTE)).toBe(0);
@@ -71,22 +27,8 @@ describe.each(ENGINES)('the handover policy over the %s engine', (engine) => {
     expect(await termsWithin(sim, 2000)).toBe(1);
   });
 
-  it('R14: leadership returns to the upgraded member each time it wakes up', async () => {
-    const sim = await start({ nodes: 3 });
-    for (const id of sim.ids) openState(sim, id, id === 'n3' ? 1 : 0);
-    await sim.run(10_000);
-    for (let nap = 0; nap < 3; nap++) {
-      expect(leaderOf(sim)).toBe('n3');
-      sim.pause('n3');
-      await sim.run(10_000);
-      sim.resume('n3');
-      await sim.run(30_000);
-    }
-    expect(leaderOf(sim)).toBe('n3');
-  });
-
   it('A3, A4: a failed transfer is recorded, and retried with another target', async () => {
-    const sim = await start({ nodes: 3 });
+    const sim = await start({ engine, nodes: 3 });
     sim.pause('n2');
     sim.node('n1').features.add(restless(sim, 'n1'));
     await sim.runUntil(() => leaderOf(sim) === 'n3', { withinMs: 12_000 });
@@ -96,7 +38,7 @@ describe.each(ENGINES)('the handover policy over the %s engine', (engine) => {
   });
 
   it('A3: members that all want to hand over do so less and less often', async () => {
-    const sim = await start();
+    const sim = await start({ engine });
     for (const id of sim.ids) sim.node(id).features.add(restless(sim, id));
     expect(await termsWithin(sim, 30 * MINUTE)).toBeLessThanOrEqual(18);
     expect(await termsWithin(sim, 30 * MINUTE)).toBeLessThanOrEqual(3);
@@ -104,7 +46,7 @@ describe.each(ENGINES)('the handover policy over the %s engine', (engine) => {
   });
 
   it('A3b: a service that failed everywhere for long moves to a newcomer immediately', async () => {
-    const sim = await start();
+    const sim = await start({ engine });
     const broken = () => Promise.reject(new Error('broken release'));
     for (const id of sim.ids) service(sim.node(id), 'db', broken);
     await sim.run(30 * MINUTE);
@@ -117,7 +59,7 @@ describe.each(ENGINES)('the handover policy over the %s engine', (engine) => {
   });
 
   it('A6a: a member that once failed to take over still gets its turns', async () => {
-    const sim = await start({ nodes: 3 });
+    const sim = await start({ engine, nodes: 3 });
     const attempts: string[] = [];
     for (const id of sim.ids)
       service(sim.node(id), 'db', () => Promise.reject(new Error(`${attempts.push(id)}`)));
@@ -135,7 +77,7 @@ describe.each(ENGINES)('the handover policy over the %s engine', (engine) => {
   });
 
   it('A3a: a problem that no handover can solve does not slow down the others', async () => {
-    const sim = await start({ preferVisible: { afterMs: 1000 } });
+    const sim = await start({ engine, preferVisible: { afterMs: 1000 } });
     for (const id of sim.ids) {
       const propose = () => ({ reason: 'service-missing', targets: [] }) as const;
       sim.node(id).features.add({ propose });
@@ -150,7 +92,7 @@ describe.each(ENGINES)('the handover policy over the %s engine', (engine) => {
   });
 
   it('A1, A2: a feature that vetoes every member keeps the leader in place', async () => {
-    const sim = await start();
+    const sim = await start({ engine });
     sim.node('n1').features.add({ veto: () => 'it is a test' });
     sim.node('n1').features.add(restless(sim, 'n1'));
     expect(await termsWithin(sim, 10 * MINUTE)).toBe(0);
@@ -168,7 +110,7 @@ describe.each(ENGINES)('the handover policy over the %s engine', (engine) => {
     ['drain', 'n2'],
     ['flush', 'n2'],
   ])('A5: a feature whose %s() throws is reported, and %s leads', async (hook, leader) => {
-    const sim = await start();
+    const sim = await start({ engine });
     const { features } = sim.node('n1');
     features.add({
       [hook]: () => {

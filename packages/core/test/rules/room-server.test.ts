@@ -10,9 +10,9 @@ import {
   settle,
   termOf,
 } from '../../../../test-support/simulated-cluster.ts';
+import { linkSiblingsLocally } from '../../../../test-support/simulated-links.ts';
 import { SERVER_ID } from '../../src/base/member.ts';
 import type { SimNode, Simulation } from '../../src/testing/index.ts';
-import { linkSiblingsLocally } from '../replicated/logins.ts';
 
 /**
  * Opens a room with round trips of about 100 ms. Only the tabs of a device have links to each

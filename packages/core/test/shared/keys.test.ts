@@ -1,6 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { join } from '../../src/engines/tabs/index.ts';
-import { replicated } from '../../src/features/replicated/index.ts';
 import { state } from '../../src/features/service/state.ts';
 import { type SharedContext, shared } from '../../src/features/shared/index.ts';
 import { emitOne, fakeTabsAndTime } from './fake-time.ts';
@@ -26,7 +25,7 @@ it('H11: changes to previous, value or initial reach no other key and no later u
   }
 });
 
-it('H11: state() and replicated() do not share their initial value either', async () => {
+it('H11: state() does not share its initial value either', async () => {
   const { finish } = fakeTabsAndTime();
   const initial: string[] = [];
   const [ada, bob] = await finish(
@@ -34,10 +33,6 @@ it('H11: state() and replicated() do not share their initial value either', asyn
   );
   state(ada, 'inbox', initial).value.push('mail for ada');
   expect(state(bob, 'inbox', initial).value).toEqual([]);
-  const list = replicated(ada, 'list', initial, { actions: {} });
-  initial.push('late');
-  expect(() => (list.value as string[]).push('mail for ada')).toThrow(TypeError);
-  expect(list.value).toEqual([]);
 });
 
 it('H11: an initial value that cannot be cloned is rejected', () => {

@@ -5,7 +5,7 @@ import { compileFunction } from 'node:vm';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
 import type { playScenario } from '../../../../test-support/fault-schedules/scenario.ts';
-import { applyEdits, type Edit } from '../source-edits.ts';
+import { applyEdits, type Edit } from '../../../../test-support/source-edits.ts';
 
 const CORE = path.join(import.meta.dirname, '../..');
 const read = (name: string) => readFileSync(path.join(CORE, 'scenarios', name), 'utf8');

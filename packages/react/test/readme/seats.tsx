@@ -1,6 +1,6 @@
 import type { DoyenNode } from '@doyen/core';
-import { replicated } from '@doyen/core/replicated';
 import { useNode, useReplicated, useReplicatedReady } from '@doyen/react';
+import { replicated } from '@doyen/room/replicated';
 import { useMemo, useState } from 'react';
 
 const initial: { sold: Record<string, string> } = { sold: {} };

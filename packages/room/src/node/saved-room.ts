@@ -1,5 +1,6 @@
 // A room as its storage has it, for the operations that do not open it.
-import { decodeEpoch, SERVER_ID, savedValueOf } from '@doyen/core/internal';
+import { decodeEpoch, SERVER_ID } from '@doyen/core/internal';
+import { savedValueOf } from '../replicated/runtime/journal-entries.ts';
 
 /** All that a room's node has stored. */
 export interface RoomData {

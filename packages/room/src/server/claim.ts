@@ -1,5 +1,5 @@
-import type { JournalDeadline } from '@doyen/core/internal';
 import type { Journal, Store } from '@doyen/core/store';
+import type { JournalDeadline } from '../replicated/runtime/journal-deadline.ts';
 
 /** The exclusive use of one room's storage. Once it is lost, no write succeeds. */
 export interface Claim {

@@ -1,5 +1,5 @@
-import type { Actions, Immutable, ReplicatedOptions } from '@doyen/core/replicated';
 import type { AuthorizeRequest, Origins, Permission } from '@doyen/core/websocket';
+import type { Actions, Immutable, ReplicatedOptions } from '../replicated/index.ts';
 
 /** What a room's `authorize` receives: the same as a signaling server's, and more. */
 export interface RoomRequest extends AuthorizeRequest {

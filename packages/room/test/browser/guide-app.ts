@@ -1,5 +1,5 @@
-import * as replicated from '@doyen/core/replicated';
 import * as tabs from '@doyen/core/tabs';
+import * as replicated from '@doyen/room/replicated';
 import { joinRoom, secretFromUrl } from '../../src/index.ts';
 
 const LATENCY_MS = 40;

@@ -1,9 +1,8 @@
 import { once } from 'node:events';
 import { setImmediate as nextIteration } from 'node:timers/promises';
-import { SERVER_ID } from '@doyen/core/internal';
+import { ForwardedSocket, SERVER_ID } from '@doyen/core/internal';
 import { websocket } from '@doyen/core/websocket';
 import { expect, type TestContext, test, vi } from 'vitest';
-import { ForwardedSocket } from '../../../core/src/transport/websocket/forwarded-socket.ts';
 import { FairScheduler } from '../../src/node/fair-scheduler.ts';
 import { createRoomServer } from '../../src/node/index.ts';
 import { createFolder, knock, SOON, visitorsOf } from '../server/site.ts';

@@ -1,9 +1,9 @@
 import type { MeshNode } from '@doyen/core';
-import { instancePrefixOf, SERVER_ID } from '@doyen/core/internal';
+import { REPLICATION_CHANNEL, SERVER_ID } from '@doyen/core/internal';
 import { test } from 'vitest';
-import { EMPTY_CALLER_TABLE } from '../../../core/src/features/replicated/protocol/callers.ts';
-import { EMPTY_LOG } from '../../../core/src/features/replicated/protocol/log.ts';
-import { REPLICATION_CHANNEL } from '../../../core/src/node/channel.ts';
+import { EMPTY_CALLER_TABLE } from '../../src/replicated/protocol/callers.ts';
+import { EMPTY_LOG } from '../../src/replicated/protocol/log.ts';
+import { instancePrefixOf } from '../../src/replicated/protocol/users.ts';
 import type { StartSite } from './site.ts';
 
 /** Sends the server a replication message, as a modified page could. */

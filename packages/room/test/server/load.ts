@@ -1,7 +1,6 @@
-import { SERVER_ID } from '@doyen/core/internal';
+import { REPLICATION_CHANNEL, SERVER_ID } from '@doyen/core/internal';
 import { test } from 'vitest';
-import { costlyCall, packedCall, partsOf } from '../../../../test-support/fuzz/transfers.ts';
-import { REPLICATION_CHANNEL } from '../../../core/src/node/channel.ts';
+import { costlyCall, packedCall, partsOf } from '../fuzz/transfers.ts';
 import { knock, SOON, type StartSite } from './site.ts';
 
 const MiB = 1024 * 1024;

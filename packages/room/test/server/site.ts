@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { ActionContext } from '@doyen/core/replicated';
 import { memoryStore } from '@doyen/core/store';
 import { roomIdOf } from '@doyen/core/websocket';
+import type { ActionContext } from '@doyen/room/replicated';
 import { WebSocket } from 'ws';
 import { joinRoom, type RoomOptions } from '../../src/index.ts';
 

@@ -1,6 +1,5 @@
 import { webrtc } from '../../../../webrtc/src/index.ts';
 import { join as joinTabs } from '../../../src/engines/tabs/index.ts';
-import { replicated } from '../../../src/features/replicated/index.ts';
 import * as service from '../../../src/features/service/index.ts';
 import { state } from '../../../src/features/service/state.ts';
 import { type DoyenNode, join as joinMesh } from '../../../src/index.ts';
@@ -49,7 +48,6 @@ const app = {
   modules: {
     '@doyen/core/service': service,
     '@doyen/core/tabs': { join },
-    '@doyen/core/replicated': { replicated },
   },
   /** Everything passed to `show()` or `console.log()`. */
   output: [] as unknown[],

@@ -1,0 +1,30 @@
+// The page of a `user` starts its instance with a hash of that user (ADR 34). Ballots, calls and relays all
+// name instances, so each can be checked against a login without a table, even weeks after its page has closed.
+import { shortHash } from '../base.ts';
+import type { Caller } from './snapshot.ts';
+
+/** JSON escapes lone surrogates, which would otherwise all be hashed as the same character. */
+export const instancePrefixOf = (user: string): string =>
+  shortHash(JSON.stringify(user)) + SEPARATOR;
+
+/** The prefix that names an instance's user. Empty for a server, and for a page without a `user`. */
+export const prefixIn = (instance: string): string =>
+  instance.slice(0, instance.indexOf(SEPARATOR) + 1);
+
+export const belongsTo = (instance: string, user: string): boolean =>
+  hasPrefix(instance, instancePrefixOf(user));
+
+/**
+ * Returns a test for the callers that are pages of `user`. The name alone is not enough: a replay with a
+ * high id for someone else's instance would make all of that page's offline calls look like duplicates.
+ */
+export function isPageOf(user: string): (caller: Caller) => boolean {
+  const prefix = instancePrefixOf(user);
+  return (caller) => caller.user === user && hasPrefix(caller.instance, prefix);
+}
+
+/** The rest is checked too, or invented instances could make the caller table too large to send. */
+const hasPrefix = (instance: string, prefix: string): boolean =>
+  instance.startsWith(prefix) && /^[\w-]{1,32}$/.test(instance.slice(prefix.length));
+
+const SEPARATOR = '.';

@@ -1,0 +1,29 @@
+import { type FeatureHost, shortHash, storedBrowserKey } from '@doyen/core/internal';
+
+/**
+ * Returns an id that the pages of one browser share, and that outlives them (R16). Outside browsers, a
+ * node with a store is identified by its `id`, and any other node is a device of its own.
+ */
+export async function identifyDevice({
+  engine,
+  cluster,
+  id,
+  instance,
+}: FeatureHost): Promise<string> {
+  const { topology, host } = engine;
+  if (topology.device !== undefined) return topology.device;
+  const key = await new Promise<string | null>((resolve) => {
+    const cancel = host.timer(() => resolve(null), BROWSER_KEY_MS);
+    storedBrowserKey()
+      .then(resolve, () => resolve(null))
+      .finally(cancel);
+  });
+  // The key itself would let peers recognize this browser in other clusters.
+  if (key !== null) return shortHash(`${cluster}\n${key}`);
+  return topology.kind === 'quorum' || (topology.kind === 'devices' && topology.hasStore)
+    ? id
+    : instance;
+}
+
+/** IndexedDB can stall, and the state works without it. */
+const BROWSER_KEY_MS = 3000;

@@ -1,0 +1,56 @@
+import type { Clock } from '@doyen/core/internal';
+import { within } from './copies/turns.ts';
+
+/**
+ * The time limit for one journal's operations (R20c). It doubles after each timeout, because with a
+ * fixed one, storage that is merely slow would never get to finish anything.
+ */
+export class JournalDeadline {
+  readonly #clock: Pick<Clock, 'now' | 'timer'>;
+  #extendedMs = FIRST_TIMEOUT_MS;
+  /** A minute after the last slow operation, the limit returns to its first value. */
+  #extendedUntil = -Infinity;
+
+  constructor(clock: Pick<Clock, 'now' | 'timer'>) {
+    this.#clock = clock;
+  }
+
+  /** Settles like `operation`, or rejects if that takes too long. */
+  async watch<T>(operation: Promise<T>): Promise<T> {
+    const { timeoutMs } = this;
+    const startedAt = this.#clock.now();
+    let hasSucceeded = false;
+    try {
+      const result = await within(this.#clock, timeoutMs / 1000, operation);
+      hasSucceeded = true;
+      return result;
+    } finally {
+      // This goes by the time and not by the error, because the storage may report the timeout
+      // first.
+      const elapsedMs = this.#clock.now() - startedAt + TIMER_ERROR_MS;
+      if (!hasSucceeded && elapsedMs >= timeoutMs) this.extend(2 * timeoutMs);
+      else if (elapsedMs >= FIRST_TIMEOUT_MS) this.extend(timeoutMs);
+    }
+  }
+
+  /** Sets the limit for the next minute. */
+  extend(timeoutMs: number): void {
+    this.#extendedMs = Math.min(timeoutMs, MAX_JOURNAL_TIMEOUT_MS);
+    this.#extendedUntil = this.#clock.now() + EXTENSION_MS;
+  }
+
+  /** The limit for an operation that starts now. */
+  get timeoutMs(): number {
+    return this.isExtended ? this.#extendedMs : FIRST_TIMEOUT_MS;
+  }
+
+  get isExtended(): boolean {
+    return this.#clock.now() < this.#extendedUntil;
+  }
+}
+
+const FIRST_TIMEOUT_MS = 5000;
+export const MAX_JOURNAL_TIMEOUT_MS = 60_000;
+const EXTENSION_MS = 60_000;
+/** Timers and the clock round differently, so a timeout can seem to come slightly early. */
+const TIMER_ERROR_MS = 100;

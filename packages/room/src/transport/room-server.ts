@@ -1,0 +1,143 @@
+import type { Transport, TransportHandler } from '@doyen/core';
+import {
+  attempt,
+  CLOSE,
+  checkValue,
+  declareSecret,
+  describeThrown,
+  type Ending,
+  type Endpoint,
+  formatValue,
+  type Greeting,
+  OPEN,
+  redactUrls,
+  SERVER_ID,
+  type SocketClass,
+  SocketTransport,
+  type Start,
+  socketClassOf,
+  TEXT,
+} from '@doyen/core/internal';
+import type { Socket } from '@doyen/core/websocket';
+import { encodeTicket, segmentOf } from './room-protocol.ts';
+
+/** The options of `joinRoom()` that concern its `server`. The caller validates them. */
+export interface RoomEndpointOptions {
+  readonly server: string;
+  readonly secret?: string;
+  readonly user?: string | undefined;
+  readonly token?: () => string | Promise<string>;
+  readonly WebSocket?: new (url: string) => object;
+  /** Called for each attempt that the object denies, but not for an outage. */
+  onDenied(message: string): void;
+  onAdmitted(): void;
+}
+
+/** Creates the transport from a page to its room's server. */
+export function roomServer(options: RoomEndpointOptions): Transport {
+  return new SocketTransport({}, (start) => [new RoomEndpoint(options, start)]);
+}
+
+class RoomEndpoint implements Endpoint {
+  readonly label: string;
+  readonly #WebSocket: SocketClass;
+  readonly #url: URL;
+  readonly #cluster: string;
+  readonly #key: string | undefined;
+  readonly #options: RoomEndpointOptions;
+  readonly #handler: TransportHandler;
+  readonly #startedAt = performance.now();
+  #denials = 0;
+  #isListed = false;
+
+  constructor(options: RoomEndpointOptions, { handler, own }: Start) {
+    const { server, secret } = options;
+    const { cluster, instance, signal } = own;
+    if (/^\.\.?$/.test(cluster))
+      throw new RangeError(`joinRoom(): cluster "${cluster}" cannot be part of a URL. Rename it.`);
+    this.#WebSocket = socketClassOf(options, 'joinRoom()');
+    this.#cluster = cluster;
+    this.#key = secret && declareSecret(secret, instance, signal).roomKey(cluster);
+    this.#options = options;
+    this.#handler = handler;
+    const url = new URL(server);
+    this.label = `joinRoom(): cannot connect to ${url.href}`;
+    url.pathname = `${url.pathname.replace(/\/+$/, '')}/${segmentOf(cluster, this.#key)}`;
+    this.#url = url;
+  }
+
+  connect(): Socket {
+    const socket = new this.#WebSocket(this.#url.href) as Socket;
+    socket.addEventListener('open', () => void this.#sendTicket(socket));
+    return socket;
+  }
+
+  onUp({ instance }: Greeting): void {
+    this.#denials = 0;
+    this.#options.onAdmitted();
+    this.#list(instance);
+  }
+
+  onDown({ code }: Ending): ReturnType<Endpoint['onDown']> {
+    if (code === CLOSE.removed) {
+      // Unlike a failure, a fault is logged if the application does not listen for it.
+      this.#handler.fault('websocket-refused', REMOVED);
+      this.#handler.fail('removed', REMOVED);
+      return 'stop';
+    }
+    if (code === CLOSE.expired) return 'renew';
+    // A phone that wakes often presents a stale token once, before its application has refreshed it.
+    if (code === CLOSE.unauthenticated && ++this.#denials === 1) return 'renew';
+    const denial = describeDenial(code, this.#options.user);
+    if (denial) {
+      this.#options.onDenied(denial);
+      // Every time, because an application cannot listen until `joinRoom()` has resolved.
+      this.#handler.fault('access-denied', denial);
+    }
+    if (denial || performance.now() - this.#startedAt > PATIENCE_MS) this.#list(SERVER_ID);
+    return 'retry';
+  }
+
+  /**
+   * Ends discovery, and tells the node to expect the object from now on. A visitor that is left alone is
+   * then cut off (R24a). Otherwise it would take itself for the first, and show an empty `connected` room.
+   */
+  #list(instance: string): void {
+    if (this.#isListed) return;
+    this.#isListed = true;
+    this.#handler.discovery(0, [{ id: SERVER_ID, instance, isAway: false }]);
+  }
+
+  async #sendTicket(socket: Socket): Promise<void> {
+    try {
+      const token = (await this.#options.token?.call(undefined)) ?? undefined;
+      if (token !== undefined) checkValue('its result', token, TEXT);
+      const { user } = this.#options;
+      const ticket = encodeTicket({ cluster: this.#cluster, key: this.#key, token, user });
+      if (socket.readyState === OPEN) socket.send(ticket);
+    } catch (error) {
+      if (socket.readyState !== OPEN) return;
+      attempt(() => socket.close(CLOSE.done));
+      const message = `joinRoom(): token() failed, and is retried: ${describeThrown(error)}`;
+      this.#handler.fault('websocket-refused', redactUrls(message), error);
+    }
+  }
+}
+
+/** Returns the cause and the remedy, or `undefined` if the close code is not a denial. */
+function describeDenial(code: number, user: string | undefined): string | undefined {
+  switch (code) {
+    case CLOSE.unauthenticated:
+      return "The room's server has denied access. Ask the user to sign in, or check why its authorize refuses this login or room.";
+    case CLOSE.otherOrigin:
+      return `The room's server refuses this page. Add ${globalThis.location?.origin ?? 'its origin'} to the server's origins option.`;
+    case CLOSE.otherUser:
+      return `The room's server refuses this page, whose user is ${formatValue(user)}. Pass joinRoom() the same user that the server's authorize returns for it.`;
+    default:
+      return undefined;
+  }
+}
+
+/** A visitor who arrives during a deploy waits this long, before it counts the object as missing. */
+const PATIENCE_MS = 3000;
+const REMOVED = "The room's server has removed this member.";

@@ -1,0 +1,101 @@
+import { SERVER_ID } from '@doyen/core/internal';
+import { simulate } from '@doyen/core/testing';
+import { linkSiblingsLocally } from '../../../../test-support/simulated-links.ts';
+import { MemoryJournals } from '../../../core/src/store/memory-journal.ts';
+import { type ActionContext, replicated } from '../../src/replicated/index.ts';
+import { openAsRoom } from '../../src/replicated/open-as-room.ts';
+import { instancePrefixOf } from '../../src/replicated/protocol/users.ts';
+import { removeSignaling, requireLogins } from './logins.ts';
+import { drive } from './room.ts';
+
+export interface NamedRoomOptions {
+  readonly seed?: number;
+  /** The server's option. A test can change it before a deploy. */
+  trustMembers?: boolean;
+  /** What pages pass to `joinRoom()`. They have no links to other devices unless `canMeet` is set too. */
+  readonly hasSignaling?: boolean;
+  readonly canMeet?: boolean;
+}
+
+/**
+ * A room whose server names every user except `guest`. Its state lists who has added what. The page `ada/2` is
+ * a second tab on the device of `ada`.
+ */
+export function namedRoom(options: NamedRoomOptions = {}) {
+  const { seed = 1, hasSignaling = false, canMeet = false } = options;
+  const sim = simulate({ seed, nodes: 0 });
+  sim.net.latency([20, 20]);
+  const unlink = canMeet ? () => undefined : removeSignaling(sim, userOf);
+  const disks: Record<string, MemoryJournals> = {};
+  const diskMs: Record<string, number> = {};
+  /** Every entry that an action has added on the server. */
+  const executed = new Set<string>();
+
+  /** Opens or reloads a page, or deploys the server. */
+  function open(
+    id: string,
+    { hasServer = true, hasPrefix = true, hasCopy = true, version = 0 } = {},
+  ) {
+    const isServer = id === SERVER_ID;
+    const user = userOf(id);
+    const prefix = hasPrefix && !isServer && { instancePrefix: instancePrefixOf(user) };
+    const node = sim.ids.includes(id) ? sim.restart(id) : sim.add(id, { device: user, ...prefix });
+    unlink();
+    linkSiblingsLocally(node, userOf);
+    if (hasSignaling && !isServer) node.engine.keepHeartbeats?.();
+    if (isServer && !options.trustMembers)
+      requireLogins(node, (page) => (page === 'guest' ? undefined : userOf(page)));
+    const disk = (hasCopy && disks[user]) || new MemoryJournals();
+    disks[user] = disk;
+    const delay = () => new Promise<void>((end) => node.engine.host.timer(end, diskMs[user] ?? 1));
+    const journal = (key: string) => disk.open(key, (_, operation) => delay().then(operation));
+    Object.defineProperty(node.engine, 'topology', { value: { ...node.engine.topology, journal } });
+    const state = replicated(node, 'list', [] as string[], {
+      ...(!isServer && { user }),
+      ...(version > 0 && { version, migrate: (list: unknown) => list as string[] }),
+      actions: {
+        add(list, item: string, { from, isTimer }: ActionContext) {
+          const entry = `${isTimer ? 'timer of ' : ''}${from.user}: ${item}`;
+          if (isServer) executed.add(entry);
+          list.push(entry);
+        },
+        addLater: (_, item: string, call: ActionContext) => call.after(500, 'add', item),
+        addIn: (_, ms: number, call: ActionContext) => call.after(ms, 'add', `after ${ms} ms`),
+        read: (_, { bytes = 0 }: { bytes?: number; padding?: string }) => 'x'.repeat(bytes),
+        online: (_, __: undefined, call: ActionContext) => call.online,
+      },
+    });
+    if (!isServer) openAsRoom(state, { isPublic: true, hasServer, hasSignaling });
+    const undone: unknown[] = [];
+    state.addEventListener('rollback', ({ calls, isTruncated }) =>
+      undone.push(...calls.map(({ input }) => input), ...(isTruncated ? ['truncated'] : [])),
+    );
+    const add = (...items: string[]) =>
+      drive(sim, Promise.all(items.map((item) => state.actions.add(item))));
+    return Object.assign(state, { node, undone, add });
+  }
+
+  /** Returns a function that puts the server's storage back as it is now. */
+  function backUp(): () => void {
+    const logs = structuredClone(disks[SERVER_ID]?.logs ?? new Map());
+    return () => {
+      disks[SERVER_ID] = Object.assign(new MemoryJournals(), { logs });
+    };
+  }
+
+  return { sim, open, backUp, disks, diskMs, executed };
+}
+
+/** A {@link namedRoom} with its server and three pages, in which Ada has added `first`. */
+export async function usedRoom(options: NamedRoomOptions = {}) {
+  const world = namedRoom(options);
+  const { sim, open } = world;
+  const server = open(SERVER_ID);
+  await sim.run(1000);
+  const [ada, bob, cat] = [open('ada'), open('bob'), open('cat')];
+  await ada.add('first');
+  await sim.run(3000);
+  return { ...world, server, ada, bob, cat };
+}
+
+const userOf = (id: string): string => id.split('/')[0] as string;
