@@ -141,6 +141,12 @@ const rules = [
     node: ['hub/', 'cluster/'],
   }),
 
+  {
+    name: 'react-needs-rooms-only-in-one-entry-point',
+    from: { path: '^packages/react/src/', pathNot: '^packages/react/src/room/' },
+    to: { path: '^packages/(room|react/src/room)/' },
+  },
+
   ...folders('yjs', '^packages/yjs/src/', [], { provider: [], socket: [] }),
 ];
 

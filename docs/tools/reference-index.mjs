@@ -38,7 +38,7 @@ const USES = [
       "Make the page's link the invitation": 'room/secretFromUrl',
       'Keep the room on a Node server': 'room/node/createRoomServer',
       'Keep the room on Cloudflare': 'room/cloudflare/durableRoom',
-      'Use it in React': 'react/useRoom',
+      'Use it in React': 'react/room/useRoom',
     },
     types: ['room/Room', 'room/RoomOptions', 'room/Presence'],
   },

@@ -1,4 +1,4 @@
-import { useRoom } from '@doyen/react';
+import { useRoom } from '@doyen/react/room';
 import { ReactFlowProvider } from '@xyflow/react';
 import { useRef, useState } from 'react';
 import { Controls } from '../poker/controls.tsx';

@@ -1,4 +1,5 @@
-import { useLeader, usePresence } from '@doyen/react';
+import { useLeader } from '@doyen/react';
+import { usePresence } from '@doyen/react/room';
 import { useViewport, ViewportPortal } from '@xyflow/react';
 import { type CSSProperties, useState } from 'react';
 import { MAX_NAME_LENGTH, toPeople } from './presence.ts';

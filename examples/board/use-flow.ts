@@ -1,4 +1,4 @@
-import { type RoomSnapshot, usePresence } from '@doyen/react';
+import { type RoomSnapshot, usePresence } from '@doyen/react/room';
 import {
   type EdgeChangeset,
   type Node,

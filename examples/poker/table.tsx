@@ -1,4 +1,4 @@
-import { type RoomSnapshot, useNow } from '@doyen/react';
+import { type RoomSnapshot, useNow } from '@doyen/react/room';
 import { DECK, type PokerRoom, ROUND_MS, type Round } from './poker.ts';
 
 export type Poker = RoomSnapshot<PokerRoom>;

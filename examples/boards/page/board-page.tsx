@@ -1,4 +1,4 @@
-import { useRoom } from '@doyen/react';
+import { useRoom } from '@doyen/react/room';
 import { ReactFlowProvider } from '@xyflow/react';
 import { Component, type ReactNode } from 'react';
 import { Canvas } from '../../board/canvas.tsx';

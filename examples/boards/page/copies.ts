@@ -1,5 +1,5 @@
 // A device saves a copy of every board that it opens, and keeps it until the app deletes it.
-import type { RoomJoinOptions } from '@doyen/react';
+import type { RoomJoinOptions } from '@doyen/react/room';
 import { forgetAll, joinRoom } from '@doyen/room';
 import type { Point, Positions } from '../../board/model.ts';
 import { definition } from '../definition.ts';

@@ -1,6 +1,6 @@
 // @vitest-environment jsdom
 import { fakeTabs } from '@doyen/core/testing';
-import { usePresence, useRoom } from '@doyen/react';
+import { usePresence, useRoom } from '@doyen/react/room';
 import { createSecret, joinRoom } from '@doyen/room';
 import { cleanup, configure, renderHook, waitFor } from '@testing-library/react';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { join } from '@doyen/core/tabs';
 import { type FakeTabs, fakeTabs } from '@doyen/core/testing';
-import { useReplicated, useReplicatedReady } from '@doyen/react';
+import { useReplicated, useReplicatedReady } from '@doyen/react/room';
 import { replicated } from '@doyen/room/replicated';
 import {
   act,

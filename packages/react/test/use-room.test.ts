@@ -1,7 +1,13 @@
 // @vitest-environment jsdom
 import { MemoryNetwork, memory, type TransportHandler } from '@doyen/core';
 import { memoryStore } from '@doyen/core/store';
-import { type RoomJoinOptions, useNow, usePresence, useRoom, useRoomProgress } from '@doyen/react';
+import {
+  type RoomJoinOptions,
+  useNow,
+  usePresence,
+  useRoom,
+  useRoomProgress,
+} from '@doyen/react/room';
 import { joinRoom } from '@doyen/room';
 import type { ActionContext } from '@doyen/room/replicated';
 import { act, cleanup, configure, renderHook, waitFor } from '@testing-library/react';

@@ -1,6 +1,6 @@
 // @vitest-environment jsdom
 import { fakeTabs } from '@doyen/core/testing';
-import { useRoom } from '@doyen/react';
+import { useRoom } from '@doyen/react/room';
 import { joinRoom } from '@doyen/room';
 import { render, screen } from '@testing-library/react';
 import { onTestFinished, test } from 'vitest';

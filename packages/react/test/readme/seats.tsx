@@ -1,5 +1,6 @@
 import type { DoyenNode } from '@doyen/core';
-import { useNode, useReplicated, useReplicatedReady } from '@doyen/react';
+import { useNode } from '@doyen/react';
+import { useReplicated, useReplicatedReady } from '@doyen/react/room';
 import { replicated } from '@doyen/room/replicated';
 import { useMemo, useState } from 'react';
 

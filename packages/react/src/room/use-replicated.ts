@@ -1,7 +1,7 @@
 // Import only types, so that mutative stays out of applications that never call `replicated()`.
 import type { Immutable, Replicated } from '@doyen/room/replicated';
 import { useEffect, useState, useSyncExternalStore } from 'react';
-import { useSelection } from './use-selection.ts';
+import { useSelection } from '../use-selection.ts';
 
 /**
  * Subscribes to a `replicated()` state, or to a part of it.

@@ -1,5 +1,5 @@
 import type { Presence, PresenceEntry } from '@doyen/room';
-import { useSelection } from './use-selection.ts';
+import { useSelection } from '../use-selection.ts';
 
 /**
  * Subscribes to the presence of a room's other pages. Call it in the smallest component that draws them,
