@@ -10,7 +10,7 @@ import type { ProviderFault } from './fault.ts';
 import type { RoomMessage } from './message.ts';
 import type { Participant, Room } from './room.ts';
 
-export interface PresenceContext {
+export interface AwarenessSyncContext {
   readonly awareness: Awareness;
   readonly room: Room;
   /** Origin of changes that come from members. */
@@ -24,12 +24,12 @@ export interface PresenceContext {
  * Each participant broadcasts its own state, which is removed when it leaves. To restore a state that
  * was removed by mistake, its owner must renew it, because receivers ignore updates with an unchanged clock.
  */
-export class Presence {
-  readonly #context: PresenceContext;
+export class AwarenessSync {
+  readonly #context: AwarenessSyncContext;
   /** Set during `renew()`. */
   #renewal: { readonly memberId: string | undefined; readonly state: object | null } | null = null;
 
-  constructor(context: PresenceContext) {
+  constructor(context: AwarenessSyncContext) {
     this.#context = context;
   }
 

@@ -2,10 +2,10 @@ import { type Closure, DROPPED, type Frame } from './messages.ts';
 import {
   type Client,
   type Protocol,
+  type RoutedConnection,
   type Router,
   readHead,
   SYNC,
-  type Wire,
 } from './protocols/protocol.ts';
 
 /** The arguments of a WebSocket, and what travels on it. */
@@ -26,7 +26,7 @@ export interface ConnectionListener {
 }
 
 /** How a client came to a connection. */
-interface Arrival {
+interface JoinInfo {
   /** Whether its provider's socket was open before, on another connection. */
   readonly isMoved: boolean;
   /** Whether it found the connection open, which may then be older than its cookie. */
@@ -34,15 +34,15 @@ interface Arrival {
 }
 
 /** A client's part in one connection. */
-interface Seat extends Arrival {
+interface Session extends JoinInfo {
   /** The client has moved on. It gets no more frames, but those that it sent earlier are still written. */
   isReleased: boolean;
   /** By address, the frames that remove its cursors. */
-  readonly farewells: Map<string, Uint8Array>;
+  readonly cursorRemovals: Map<string, Uint8Array>;
 }
 
 /** One real WebSocket of the leader, and the clients that use it. */
-export class Connection implements Wire {
+export class Connection implements RoutedConnection {
   readonly number = ++connectionCount;
   /** A `retired` connection has been replaced. It still takes the frames that were on their way to it. */
   state: 'connecting' | 'open' | 'retired' | 'closed' = 'connecting';
@@ -50,7 +50,7 @@ export class Connection implements Wire {
   readonly #listener: ConnectionListener;
   readonly #socket: WebSocket;
   readonly #router: Router;
-  readonly #seats = new Map<Client, Seat>();
+  readonly #sessions = new Map<Client, Session>();
   /** The frames that were written while connecting. */
   readonly #queue: Frame[] = [];
   #queuedBytes = 0;
@@ -78,43 +78,43 @@ export class Connection implements Wire {
   }
 
   /** Does nothing if the client has already been added. */
-  add(client: Client, arrival: Arrival): void {
-    if (this.#seats.has(client)) return;
-    this.#seats.set(client, { ...arrival, isReleased: false, farewells: new Map() });
+  add(client: Client, joinInfo: JoinInfo): void {
+    if (this.#sessions.has(client)) return;
+    this.#sessions.set(client, { ...joinInfo, isReleased: false, cursorRemovals: new Map() });
     if (this.state === 'open') this.#announce(client);
   }
 
   /** The client has moved to a newer connection. Retires after the last one. */
   release(client: Client): void {
-    const seat = this.#seats.get(client);
-    if (seat) seat.isReleased = true;
+    const session = this.#sessions.get(client);
+    if (session) session.isReleased = true;
     if (this.clients.length === 0) this.retire();
   }
 
   /** Does what the server would do when the client's own socket closed. Closes after the last one. */
   remove(client: Client): void {
-    const seat = this.#seats.get(client);
-    if (!seat) return;
-    this.#seats.delete(client);
-    for (const farewell of seat.farewells.values()) this.write(farewell);
+    const session = this.#sessions.get(client);
+    if (!session) return;
+    this.#sessions.delete(client);
+    for (const cursorRemoval of session.cursorRemovals.values()) this.write(cursorRemoval);
     this.#router.leave(client);
-    if (this.#seats.size === 0) this.close();
+    if (this.#sessions.size === 0) this.close();
     else if (this.clients.length === 0) this.retire();
   }
 
   /** Removes every client's cursors. A server does that only for those that it first saw on this connection. */
-  sayFarewell(): void {
-    for (const { farewells } of this.#seats.values())
-      for (const farewell of farewells.values()) this.write(farewell);
+  removeAllCursors(): void {
+    for (const { cursorRemovals } of this.#sessions.values())
+      for (const cursorRemoval of cursorRemovals.values()) this.write(cursorRemoval);
   }
 
-  fromClient(client: Client, frame: Frame, farewell: Uint8Array | null): void {
-    const seat = this.#seats.get(client);
-    if (!seat) return;
+  fromClient(client: Client, frame: Frame, cursorRemoval: Uint8Array | null): void {
+    const session = this.#sessions.get(client);
+    if (!session) return;
     const head = readHead(this.#protocol, frame);
-    if (head && head.type === this.#protocol.closeType) seat.farewells.delete(head.address);
+    if (head && head.type === this.#protocol.closeType) session.cursorRemovals.delete(head.address);
     this.#router.fromClient(client, frame, head);
-    if (head && farewell) seat.farewells.set(head.address, farewell);
+    if (head && cursorRemoval) session.cursorRemovals.set(head.address, cursorRemoval);
   }
 
   /** Staying for a moment also keeps the document loaded on the server until the next connection has it. */
@@ -150,7 +150,7 @@ export class Connection implements Wire {
   }
 
   get clients(): Client[] {
-    return [...this.#seats].flatMap(([client, { isReleased }]) => (isReleased ? [] : client));
+    return [...this.#sessions].flatMap(([client, { isReleased }]) => (isReleased ? [] : client));
   }
 
   get isSilent(): boolean {
@@ -158,7 +158,7 @@ export class Connection implements Wire {
   }
 
   isLate(client: Client): boolean {
-    return this.#seats.get(client)?.isLate ?? false;
+    return this.#sessions.get(client)?.isLate ?? false;
   }
 
   /**
@@ -166,11 +166,11 @@ export class Connection implements Wire {
    * stop y-websocket permanently, whereas after 1006 it tries its current URL (Y35).
    */
   closureFor(client: Client, closure: Closure): Closure {
-    return this.#seats.get(client)?.isMoved && !this.#hasSynced ? DROPPED : closure;
+    return this.#sessions.get(client)?.isMoved && !this.#hasSynced ? DROPPED : closure;
   }
 
   #serves(client: Client): boolean {
-    return this.state === 'open' && this.#seats.get(client)?.isReleased === false;
+    return this.state === 'open' && this.#sessions.get(client)?.isReleased === false;
   }
 
   #onOpen(): void {

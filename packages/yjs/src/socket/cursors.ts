@@ -19,11 +19,11 @@ interface Document {
   /** The clocks of the other cursors. The provider's `Awareness` has an entry for each of these too. */
   readonly others: Map<number, number>;
   /** The cursors that the current connection has yet to mention. */
-  doubted: Set<number>;
+  unconfirmed: Set<number>;
   timer?: ReturnType<typeof setTimeout> | undefined;
 }
 
-export interface CursorEnds {
+export interface CursorOutput {
   toProvider(frame: Uint8Array): void;
   toServer(frame: Uint8Array): void;
 }
@@ -34,12 +34,12 @@ export interface CursorEnds {
  */
 export class Cursors {
   readonly #protocol: Protocol;
-  readonly #ends: CursorEnds;
+  readonly #output: CursorOutput;
   readonly #documents = new Map<string, Document>();
 
-  constructor(protocol: Protocol, ends: CursorEnds) {
+  constructor(protocol: Protocol, output: CursorOutput) {
     this.#protocol = protocol;
-    this.#ends = ends;
+    this.#output = output;
   }
 
   /** If the frame has the provider's own cursor, returns the frame that removes it. */
@@ -60,17 +60,17 @@ export class Cursors {
   /** Call it once the provider has had the frame. */
   onDelivered(head: Head): void {
     const { address, type } = head;
-    if (type === SYNC) this.#expireDoubted(address);
+    if (type === SYNC) this.#expireUnconfirmed(address);
     if (type !== AWARENESS) return;
     const document = this.#documentAt(address);
     for (const { id, clock, state } of readCursors(head)) {
       const { own } = document;
-      document.doubted.delete(id);
+      document.unconfirmed.delete(id);
       if (id === own?.id) {
         // A server removes the cursors that it first saw on a connection when that closes, even if they have
         // moved. The provider has now raised its clock, but Hocuspocus 4's does not tell the server.
         if (state === REMOVED && own.state !== REMOVED && clock >= own.clock)
-          this.#ends.toServer(this.#frameOf(address, [{ ...own, clock: clock + 1 }]));
+          this.#output.toServer(this.#frameOf(address, [{ ...own, clock: clock + 1 }]));
       } else if (state === REMOVED) document.others.delete(id);
       else document.others.set(id, clock);
     }
@@ -81,15 +81,15 @@ export class Cursors {
     for (const [address, document] of this.#documents) {
       clearTimeout(document.timer);
       document.timer = undefined;
-      document.doubted = new Set(document.others.keys());
+      document.unconfirmed = new Set(document.others.keys());
       // The server may have removed this cursor, and then ignores it until its clock rises. A provider raises
       // its clock when it hears of its own removal.
       const { own } = document;
       if (!own || own.state === REMOVED) continue;
-      this.#ends.toProvider(this.#removalOf(address, [own]));
+      this.#output.toProvider(this.#removalOf(address, [own]));
       // y-websocket now announces the new clock, but a provider that is derived from it may not.
       if (document.own === own)
-        this.#ends.toServer(this.#frameOf(address, [{ ...own, clock: own.clock + 1 }]));
+        this.#output.toServer(this.#frameOf(address, [{ ...own, clock: own.clock + 1 }]));
     }
   }
 
@@ -98,20 +98,20 @@ export class Cursors {
   }
 
   /** Nobody hears of a removal between two connections, such as that of the former leader's cursor. */
-  #expireDoubted(address: string): void {
+  #expireUnconfirmed(address: string): void {
     const document = this.#documents.get(address);
-    if (!document || document.doubted.size === 0) return;
+    if (!document || document.unconfirmed.size === 0) return;
     document.timer ??= setTimeout(() => {
-      const gone = [...document.others].filter(([id]) => document.doubted.has(id));
+      const gone = [...document.others].filter(([id]) => document.unconfirmed.has(id));
       for (const [id] of gone) document.others.delete(id);
-      document.doubted.clear();
+      document.unconfirmed.clear();
       const cursors = gone.map(([id, clock]) => ({ id, clock }));
-      if (gone.length > 0) this.#ends.toProvider(this.#removalOf(address, cursors));
-    }, DOUBT_MS);
+      if (gone.length > 0) this.#output.toProvider(this.#removalOf(address, cursors));
+    }, CONFIRM_TIMEOUT_MS);
   }
 
   #documentAt(address: string): Document {
-    const document = this.#documents.get(address) ?? { others: new Map(), doubted: new Set() };
+    const document = this.#documents.get(address) ?? { others: new Map(), unconfirmed: new Set() };
     this.#documents.set(address, document);
     return document;
   }
@@ -156,4 +156,4 @@ function readCursors({ body }: Head): Cursor[] {
 
 const REMOVED = 'null';
 /** How long after a connection's first answer the other tabs may take to announce themselves again. */
-const DOUBT_MS = 2000;
+const CONFIRM_TIMEOUT_MS = 2000;

@@ -60,7 +60,7 @@ export class Host {
     for (const client of this.#clientsOf(self)) this.#remove(client);
     for (const connection of this.#connections.splice(0)) {
       const isInUse = connection.state === 'connecting' || connection.state === 'open';
-      connection.sayFarewell();
+      connection.removeAllCursors();
       connection.close();
       if (isInUse) for (const client of connection.clients) client.send(reply);
     }
@@ -148,10 +148,10 @@ export class Host {
     },
   };
 
-  #moveTo(connection: Connection, isDue: (client: Client) => boolean): void {
+  #moveTo(connection: Connection, shouldMove: (client: Client) => boolean): void {
     const older = this.#connections.slice(0, this.#connections.indexOf(connection));
     for (const previous of older.filter(({ state }) => state === 'open'))
-      for (const client of previous.clients.filter(isDue)) {
+      for (const client of previous.clients.filter(shouldMove)) {
         connection.add(client, { isMoved: true });
         previous.release(client);
       }

@@ -84,7 +84,7 @@ export function sharedSocket(name: string, options: Options): typeof WebSocket {
           ? (groupOf(key, { protocol, url, subprotocols }, node)?.add(listener) ?? null)
           : null,
       onUnshare(reason, cause) {
-        if (LASTING.includes(reason)) unshared.add(key);
+        if (PERMANENT_REASONS.includes(reason)) unshared.add(key);
         hasStaleLocks ||= reason === 'storage-cleared';
         explainUnshared(reason, cause);
       },
@@ -152,7 +152,7 @@ const RULES: Rules<Options> = {
   },
 };
 
-const LASTING: readonly UnshareReason[] = ['address-in-use', 'too-large'];
+const PERMANENT_REASONS: readonly UnshareReason[] = ['address-in-use', 'too-large'];
 
 /** Once site data is cleared, this page cannot see the locks of newer tabs, so it must not join them again (B8c). */
 let hasStaleLocks = false;

@@ -10,10 +10,10 @@ import {
   isCustom,
   type Protocol,
   QUERY_AWARENESS,
+  type RoutedConnection,
   type Router,
   SYNC,
   tryToRead,
-  type Wire,
   writeFrame,
 } from './protocol.ts';
 
@@ -27,7 +27,7 @@ export const HOCUSPOCUS: Protocol = {
   standardTypes: [SYNC, AWARENESS, AUTH, QUERY_AWARENESS, CLOSE],
   closeType: CLOSE,
   isRefusal,
-  createRouter: (wire) => new AddressRouter(wire),
+  createRouter: (connection) => new AddressRouter(connection),
 };
 
 /**
@@ -35,19 +35,19 @@ export const HOCUSPOCUS: Protocol = {
  * because a tab that the server has refused could then edit through another.
  */
 class AddressRouter implements Router {
-  readonly #wire: Wire;
+  readonly #connection: RoutedConnection;
   readonly #holders = new Map<string, Client>();
   /** The server closes an address asynchronously, which would hit its next holder. */
   readonly #closed = new Set<string>();
   #receivedCount = 0;
 
-  constructor(wire: Wire) {
-    this.#wire = wire;
+  constructor(connection: RoutedConnection) {
+    this.#connection = connection;
   }
 
   fromClient(client: Client, frame: Frame, head: Head | null): void {
-    const wire = this.#wire;
-    if (!head) return wire.write(frame);
+    const connection = this.#connection;
+    if (!head) return connection.write(frame);
     const { address, type } = head;
     // The server also routes `name\0session` to a provider of `name` that has no `sessionAwareness`.
     const holder = this.#holders.get(address) ?? this.#holders.get(address.split('\0')[0] ?? '');
@@ -55,27 +55,27 @@ class AddressRouter implements Router {
       return client.evict({ type: 'unshare', reason: 'address-in-use' });
     if (type === CLOSE) return this.#close(address);
     if (!holder && (this.#closed.has(address) || this.#closed.size >= MAX_CLOSED_ADDRESSES))
-      return wire.renew(client, isCustom(HOCUSPOCUS, head) ? frame : undefined);
+      return connection.renew(client, isCustom(HOCUSPOCUS, head) ? frame : undefined);
     this.#holders.set(address, client);
-    if (type === AUTH && wire.isLate(client)) this.#awaitReply(client);
-    wire.write(frame);
+    if (type === AUTH && connection.isLate(client)) this.#awaitReply(client);
+    connection.write(frame);
   }
 
   fromServer(frame: Frame, head: Head | null): void {
-    const wire = this.#wire;
+    const connection = this.#connection;
     this.#receivedCount += 1;
     // Version 4's ping has no address.
     if (!head) {
-      for (const client of wire.clients) wire.deliver(client, frame);
+      for (const client of connection.clients) connection.deliver(client, frame);
       return;
     }
     const holder = this.#holders.get(head.address);
     if (!holder) return;
     // The connection may be older than the user's cookie, so only a new one can restrict a latecomer.
-    if (wire.isLate(holder) && (isRefusal(head) || isReadOnlyGrant(head)))
-      return wire.renew(holder);
+    if (connection.isLate(holder) && (isRefusal(head) || isReadOnlyGrant(head)))
+      return connection.renew(holder);
     holder.isSynced ||= isAnswer(head);
-    wire.deliver(holder, frame);
+    connection.deliver(holder, frame);
   }
 
   leave(client: Client): void {
@@ -85,13 +85,15 @@ class AddressRouter implements Router {
   /** A latecomer may have joined a dead connection, and a provider that has heard nothing never gives up. */
   #awaitReply(client: Client): void {
     const count = this.#receivedCount;
-    new Alarm(() => count === this.#receivedCount && this.#wire.renew(client), REPLY_MS);
+    new Alarm(() => count === this.#receivedCount && this.#connection.renew(client), REPLY_MS);
   }
 
   #close(address: string): void {
     if (!this.#holders.delete(address)) return;
     this.#closed.add(address);
-    this.#wire.write(writeFrame(HOCUSPOCUS, { address, type: CLOSE, body: new Uint8Array() }));
+    this.#connection.write(
+      writeFrame(HOCUSPOCUS, { address, type: CLOSE, body: new Uint8Array() }),
+    );
   }
 }
 
