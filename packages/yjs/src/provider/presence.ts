@@ -97,8 +97,10 @@ export class AwarenessSync {
     const changed = [...changes.added, ...changes.updated, ...changes.removed];
     if (!changed.includes(awareness.clientID)) return;
     const update = encodeAwarenessUpdate(awareness, [awareness.clientID]);
-    // A listener can change the state during a renewal, and everyone needs that.
-    const to = this.#renewal?.state === awareness.getLocalState() && this.#renewal.memberId;
+    // A renewal can be meant for one member. But if a listener has changed the state during the
+    // renewal, the update must be broadcast, or the other members would miss that change.
+    const renewal = this.#renewal;
+    const to = renewal?.state === awareness.getLocalState() ? renewal.memberId : undefined;
     if (to) room.send(to, { type: 'presence', update });
     else room.broadcast({ type: 'presence', update });
   };
@@ -141,7 +143,7 @@ export class AwarenessSync {
   #bindClient(participant: Participant, client: number): void {
     const previous = participant.clientId;
     participant.clientId = client;
-    // Only now, or the participant itself would still count as using the previous ID.
+    // This must follow the assignment, or `#remove()` would find the previous ID still in use.
     if (previous !== client) this.#remove(previous);
   }
 
@@ -172,5 +174,8 @@ const lastClocks = new WeakMap<Awareness['doc'], number>();
 const RENEW_MS = outdatedTimeout / 2;
 /** Allows several checks before a state expires. */
 export const TICK_MS = outdatedTimeout / 6;
-/** Any sooner, and members would all request a renewal that is about to happen anyway. */
+/**
+ * The age at which a state's owner is asked to renew it. If this were lower, every member would
+ * request a renewal that is about to happen anyway.
+ */
 const OVERDUE_MS = RENEW_MS + TICK_MS;

@@ -8,7 +8,7 @@ import {
   SYNC,
 } from './protocols/protocol.ts';
 
-/** The arguments of a WebSocket, and what travels on it. */
+/** The arguments for the WebSocket constructor, and the protocol that the socket carries. */
 export interface Target {
   readonly protocol: Protocol;
   readonly url: string;
@@ -16,35 +16,47 @@ export interface Target {
 }
 
 export interface ConnectionListener {
-  /** Called before the clients are told, so that more can be added. */
+  /**
+   * Called before the clients get their `open` reply, so that the listener can add more clients.
+   */
   onOpen(connection: Connection): void;
   /** The server has accepted the login. Called before its first sync frame is routed. */
   onSync(connection: Connection): void;
   /** The server or the network has ended the connection. */
   onClose(connection: Connection, closure: Closure): void;
+  /** A client needs a new connection. See {@link RoutedConnection.renew}. */
   renew(client: Client, frame: Frame | undefined): void;
 }
 
-/** How a client came to a connection. */
+/** The circumstances in which a client joined a connection. */
 interface JoinInfo {
   /** Whether its provider's socket was open before, on another connection. */
   readonly isMoved: boolean;
-  /** Whether it found the connection open, which may then be older than its cookie. */
+  /**
+   * Whether the connection was already open. If so, it may have been authenticated with an older
+   * cookie than the client's page has now.
+   */
   readonly isLate?: boolean;
 }
 
-/** A client's part in one connection. */
+/** The state that a connection keeps for one client. */
 interface Session extends JoinInfo {
-  /** The client has moved on. It gets no more frames, but those that it sent earlier are still written. */
+  /**
+   * Whether the client has moved to a newer connection. It receives no more frames from this one,
+   * but the frames that it sent before the move are still written.
+   */
   isReleased: boolean;
-  /** By address, the frames that remove its cursors. */
+  /** For each document address, the frame that removes the client's cursor when it leaves. */
   readonly cursorRemovals: Map<string, Uint8Array>;
 }
 
 /** One real WebSocket of the leader, and the clients that use it. */
 export class Connection implements RoutedConnection {
   readonly number = ++connectionCount;
-  /** A `retired` connection has been replaced. It still takes the frames that were on their way to it. */
+  /**
+   * A `retired` connection has been replaced. It delivers nothing more to its clients, but still
+   * writes the frames that they had already sent to it.
+   */
   state: 'connecting' | 'open' | 'retired' | 'closed' = 'connecting';
   readonly #protocol: Protocol;
   readonly #listener: ConnectionListener;
@@ -84,14 +96,17 @@ export class Connection implements RoutedConnection {
     if (this.state === 'open') this.#announce(client);
   }
 
-  /** The client has moved to a newer connection. Retires after the last one. */
+  /** Records that a client has moved to a newer connection. Once all have, this one retires. */
   release(client: Client): void {
     const session = this.#sessions.get(client);
     if (session) session.isReleased = true;
     if (this.clients.length === 0) this.retire();
   }
 
-  /** Does what the server would do when the client's own socket closed. Closes after the last one. */
+  /**
+   * Removes a client, and cleans up its cursors and documents on the server, which cannot see that
+   * a virtual socket has closed. The connection closes once it has no sessions left.
+   */
   remove(client: Client): void {
     const session = this.#sessions.get(client);
     if (!session) return;
@@ -102,7 +117,10 @@ export class Connection implements RoutedConnection {
     else if (this.clients.length === 0) this.retire();
   }
 
-  /** Removes every client's cursors. A server does that only for those that it first saw on this connection. */
+  /**
+   * Removes every client's cursors. Closing the connection is not enough, because the server then
+   * removes only the cursors that it first saw on this connection, and not those that moved here.
+   */
   removeAllCursors(): void {
     for (const { cursorRemovals } of this.#sessions.values())
       for (const cursorRemoval of cursorRemovals.values()) this.write(cursorRemoval);
@@ -117,7 +135,10 @@ export class Connection implements RoutedConnection {
     if (head && cursorRemoval) session.cursorRemovals.set(head.address, cursorRemoval);
   }
 
-  /** Staying for a moment also keeps the document loaded on the server until the next connection has it. */
+  /**
+   * Closes the connection after a delay, so that frames in flight still reach the server (Y37). The
+   * delay also keeps the server from unloading the document before the next connection opens it.
+   */
   retire(): void {
     if (this.state === 'connecting') this.close();
     if (this.state !== 'open') return;
@@ -150,7 +171,11 @@ export class Connection implements RoutedConnection {
   }
 
   get clients(): Client[] {
-    return [...this.#sessions].flatMap(([client, { isReleased }]) => (isReleased ? [] : client));
+    const clients: Client[] = [];
+    for (const [client, { isReleased }] of this.#sessions) {
+      if (!isReleased) clients.push(client);
+    }
+    return clients;
   }
 
   get isSilent(): boolean {
@@ -162,8 +187,9 @@ export class Connection implements RoutedConnection {
   }
 
   /**
-   * A moved socket's URL may have a token that has expired since it opened. The server's code for that would
-   * stop y-websocket permanently, whereas after 1006 it tries its current URL (Y35).
+   * Returns the closure to report to a client. A moved socket's URL may contain a token that has
+   * expired since it first opened. The server's close code for that would stop y-websocket
+   * permanently, whereas after code 1006 it reconnects with its current URL (Y35).
    */
   closureFor(client: Client, closure: Closure): Closure {
     return this.#sessions.get(client)?.isMoved && !this.#hasSynced ? DROPPED : closure;
@@ -207,6 +233,9 @@ export class Connection implements RoutedConnection {
 let connectionCount = 0;
 
 const RETIRED_MS = 1000;
-/** Both providers give up after 30 s by default, and a healthy server echoes a cursor every 15 s. */
+/**
+ * A connection counts as dead after this much silence. It is just below the 30 s after which both
+ * providers reconnect by default. A healthy server echoes a cursor every 15 s.
+ */
 const SILENT_MS = 29_000;
 const MAX_UNSENT_BYTES = 64 * 1024 * 1024;

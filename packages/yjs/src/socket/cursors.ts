@@ -18,7 +18,7 @@ interface Document {
   own?: Cursor;
   /** The clocks of the other cursors. The provider's `Awareness` has an entry for each of these too. */
   readonly others: Map<number, number>;
-  /** The cursors that the current connection has yet to mention. */
+  /** The cursors from before the last move that the new connection has not reported yet. */
   unconfirmed: Set<number>;
   timer?: ReturnType<typeof setTimeout> | undefined;
 }
@@ -29,8 +29,9 @@ export interface CursorOutput {
 }
 
 /**
- * Keeps cursors right when a socket moves to a new connection (Y36). A provider that reconnects drops all
- * other cursors, and waits up to 15 s for its own to return. A move must do neither.
+ * Preserves cursors when a socket moves to a new connection (Y36). After an ordinary reconnect, a
+ * provider drops everyone else's cursors, and its own can be missing for up to 15 s. Users would
+ * otherwise see that happen whenever the leader changes.
  */
 export class Cursors {
   readonly #protocol: Protocol;
@@ -48,16 +49,18 @@ export class Cursors {
     if (type === this.#protocol.closeType) this.#forget(address);
     if (type !== AWARENESS) return null;
     const document = this.#documentAt(address);
-    // A provider announces itself as its socket opens. Later, it may also repeat the cursors of others.
-    const own = readCursors(head).find(({ id, state }) =>
-      document.own ? id === document.own.id : state !== REMOVED && !document.others.has(id),
-    );
+    // A provider announces its own cursor as its socket opens, so the first unknown cursor that it
+    // sends is its own. After that, match by id, because it may also repeat the cursors of others.
+    const own = readCursors(head).find(({ id, state }) => {
+      if (document.own) return id === document.own.id;
+      return state !== REMOVED && !document.others.has(id);
+    });
     if (!own) return null;
     document.own = own;
     return this.#removalOf(address, [own]);
   }
 
-  /** Call it once the provider has had the frame. */
+  /** Tracks the cursors in a frame from the server. Call it after the provider has handled it. */
   onDelivered(head: Head): void {
     const { address, type } = head;
     if (type === SYNC) this.#expireUnconfirmed(address);
@@ -67,8 +70,9 @@ export class Cursors {
       const { own } = document;
       document.unconfirmed.delete(id);
       if (id === own?.id) {
-        // A server removes the cursors that it first saw on a connection when that closes, even if they have
-        // moved. The provider has now raised its clock, but Hocuspocus 4's does not tell the server.
+        // When a connection closes, the server removes the cursors that it first saw there, even if
+        // they have moved. The provider reacts by raising its clock, but in Hocuspocus 4 it does
+        // not tell the server, so the cursor would stay invisible unless it is announced here.
         if (state === REMOVED && own.state !== REMOVED && clock >= own.clock)
           this.#output.toServer(this.#frameOf(address, [{ ...own, clock: clock + 1 }]));
       } else if (state === REMOVED) document.others.delete(id);
@@ -76,18 +80,22 @@ export class Cursors {
     }
   }
 
-  /** Call it at each move, and before any `open` that the provider gets for it. */
+  /**
+   * Announces the provider's cursor again, and marks all others as unconfirmed. Call it on every
+   * move, before the provider gets any `open` event for that move.
+   */
   onMoved(): void {
     for (const [address, document] of this.#documents) {
       clearTimeout(document.timer);
       document.timer = undefined;
       document.unconfirmed = new Set(document.others.keys());
-      // The server may have removed this cursor, and then ignores it until its clock rises. A provider raises
-      // its clock when it hears of its own removal.
+      // The server may have removed this cursor, and would then ignore it until its clock rises.
+      // Tell the provider that its cursor was removed, because that makes it raise its clock.
       const { own } = document;
       if (!own || own.state === REMOVED) continue;
       this.#output.toProvider(this.#removalOf(address, [own]));
-      // y-websocket now announces the new clock, but a provider that is derived from it may not.
+      // y-websocket has announced the new clock by now, which replaces `document.own`. A provider
+      // that is derived from it may not have, so announce the clock on its behalf.
       if (document.own === own)
         this.#output.toServer(this.#frameOf(address, [{ ...own, clock: own.clock + 1 }]));
     }
@@ -97,7 +105,10 @@ export class Cursors {
     for (const address of this.#documents.keys()) this.#forget(address);
   }
 
-  /** Nobody hears of a removal between two connections, such as that of the former leader's cursor. */
+  /**
+   * Removes the cursors that the new connection does not confirm in time. A socket misses the
+   * removals that happen while it moves, so the former leader's cursor would otherwise linger.
+   */
   #expireUnconfirmed(address: string): void {
     const document = this.#documents.get(address);
     if (!document || document.unconfirmed.size === 0) return;

@@ -6,7 +6,10 @@ import { Group } from './group.ts';
 import { CHANNEL, decode, encode } from './messages.ts';
 import { warnOnce } from './warnings.ts';
 
-/** Each connection has a cluster of its own, so that its leader is a tab that has opened it. */
+/**
+ * Returns the group that shares a connection with the other tabs. Each key has its own cluster,
+ * because a single cluster could elect a tab that has not opened this URL.
+ */
 export function groupAmongTabs(key: string, target: Target): Group {
   const known = tabGroups.get(key);
   if (known) return known;
@@ -15,7 +18,8 @@ export function groupAmongTabs(key: string, target: Target): Group {
   join({ cluster: `yjs/${key}`, signal }).then(
     (node) => {
       if (signal.aborted) return;
-      // The application has never seen this node, and every document would repeat the same advice.
+      // The application cannot listen to this internal node, so log its faults. Each is logged only
+      // once, because every document has its own node and would repeat the same warning.
       node.addEventListener('fault', ({ code, message }) => warnOnce(code, message));
       groupsOn(node).set(key, group);
       start(group, node);
@@ -46,10 +50,13 @@ export function groupsOn(node: DoyenNode): Map<string, Group> {
     if (!message) return;
     const { key, id, type } = message;
     const group = groups.get(key);
-    if (group) group.receive(from.id, message);
-    // A member must not make this page connect, with its cookies, to an address of that member's choice (Y39).
-    else if (type === 'attach' && key.length <= MAX_KEY_LENGTH)
+    if (group) {
+      group.receive(from.id, message);
+    } else if (type === 'attach' && key.length <= MAX_KEY_LENGTH) {
+      // This page serves only the URLs that it has opened itself. Otherwise, any member could make
+      // it connect, with its cookies, to an address of that member's choice (Y39).
       channel.send(from.id, encode({ type: 'unshare', reason: 'unknown-url', key, id }));
+    }
   });
   return groups;
 }
@@ -68,7 +75,8 @@ function start(group: Group, node: DoyenNode): void {
     ({ state, error }) => {
       if (state !== 'left' && state !== 'failed') return;
       const reason = error?.code === 'storage-cleared' ? error.code : 'node-ended';
-      // A node also leaves when its page unloads. The group then ends its sockets first, without an event.
+      // A node also leaves when its page unloads. The delay lets the group's `pagehide` listener
+      // end the sockets silently first, so that their providers do not see them close.
       setTimeout(() => group.end(reason, error));
     },
     { signal: group.lifetime.signal },

@@ -3,10 +3,13 @@ import { Connection, type ConnectionListener, type Target } from './connection.t
 import { DROPPED, type Frame, type Reply, type Request, type Write } from './messages.ts';
 import type { Client } from './protocols/protocol.ts';
 
-/** Whether a reply has left. After `too-large`, another attempt would fail too. */
+/** The result of sending a message to a member. After `too-large`, a retry would fail too. */
 export type Delivery = 'sent' | 'lost' | 'too-large';
 
-/** The leader's side: connects for the sockets of all pages, and replaces the connection when it must. */
+/**
+ * The leader's side of a group. It opens the real connection on behalf of every page's sockets, and
+ * moves them to a new one when a socket cannot use the current one.
+ */
 export class Host {
   readonly #target: Target;
   readonly #send: (member: string, id: number, reply: Reply) => Delivery;
@@ -30,13 +33,23 @@ export class Host {
    */
   onRequest(member: string, id: number, request: Request, isLeader: boolean): void {
     const client = this.#clientsOf(member).find((each) => each.id === id);
-    if (request.type === 'attach') {
-      if (client) client.send({ type: 'accepted' });
-      else if (isLeader) this.#attach(member, id, request);
-    } else if (!client) {
-      if (isLeader && request.type === 'write') this.#send(member, id, CLOSE);
-    } else if (request.type === 'detach') this.#remove(client);
-    else for (const write of request.writes) this.#write(client, write);
+    switch (request.type) {
+      case 'attach':
+        // A page repeats this request until it gets a reply, so the client may already exist.
+        if (client) client.send({ type: 'accepted' });
+        else if (isLeader) this.#attach(member, id, request);
+        return;
+      case 'detach':
+        if (client) this.#remove(client);
+        return;
+      case 'write':
+        if (client) {
+          for (const write of request.writes) this.#write(client, write);
+        } else if (isLeader) {
+          // The page has missed that its socket was dropped, and its edits would be lost silently.
+          this.#send(member, id, CLOSE);
+        }
+    }
   }
 
   /** Closes a member's sockets, because it has gone or frames may have been lost. */
@@ -44,7 +57,9 @@ export class Host {
     for (const client of this.#clientsOf(member)) client.evict(CLOSE);
   }
 
-  /** Leadership has changed, so every socket attaches again. */
+  /**
+   * Retires all connections after a change of leadership, which makes every socket attach again.
+   */
   retire(): void {
     for (const connection of this.#connections) connection.retire();
   }
@@ -53,8 +68,8 @@ export class Host {
    * Closes all connections now, and removes all cursors, because the other tabs may be closing too. Those that
    * stay announce theirs again as they move (Y36).
    *
-   * @param self - This member.
-   * @param reply - For the other members' sockets that are still attached.
+   * @param self - This member's id.
+   * @param reply - Sent to the other members' sockets that are still attached.
    */
   close(self: string, reply: Reply): void {
     for (const client of this.#clientsOf(self)) this.#remove(client);
@@ -79,7 +94,7 @@ export class Host {
     const send = (reply: Reply): void => {
       const delivery = this.#send(member, id, reply);
       if (delivery === 'too-large') client.evict({ type: 'unshare', reason: delivery });
-      // A provider that had missed a frame would look synced, and stay behind.
+      // Close the socket, or its provider would keep reporting `synced` without the lost frame.
       else if (delivery === 'lost') client.evict(CLOSE);
     };
     // Each of the server's frames arrives in a task of its own, so a microtask would collect none.
@@ -126,14 +141,16 @@ export class Host {
       this.#connections = [...this.#live, connection];
       return connection;
     } catch {
-      // The page's own WebSocket throws the same error, for example about mixed content, and reports it.
+      // Make the client fall back to a plain WebSocket. That throws the same error, for example
+      // about mixed content, in the page that asked for the socket.
       client.evict({ type: 'unshare', reason: 'unknown-url' });
       return undefined;
     }
   }
 
   readonly #listener: ConnectionListener = {
-    // A server can still refuse a connection that has opened, which must not affect the tabs that work (Y32).
+    // A server can still refuse a connection after it has opened. To protect the clients that have
+    // synced on an older one, they move only once the server syncs, unless they asked to (Y32).
     onOpen: (connection) =>
       this.#moveTo(connection, (client) => !client.isSynced || connection.clients.includes(client)),
     onSync: (connection) => this.#moveTo(connection, () => true),
@@ -148,6 +165,7 @@ export class Host {
     },
   };
 
+  /** Moves the clients that `shouldMove` selects from all older open connections to this one. */
   #moveTo(connection: Connection, shouldMove: (client: Client) => boolean): void {
     const older = this.#connections.slice(0, this.#connections.indexOf(connection));
     for (const previous of older.filter(({ state }) => state === 'open'))

@@ -65,27 +65,30 @@ export function sharedSocket(
 export function sharedSocket(name: string, options: Options): typeof WebSocket {
   const protocol = checkArguments(name, options);
   const { user, node } = options;
-  // A leader that has no socket yet can then tell the other members not to wait for it.
+  // Start answering other members now. If this node leads without a socket of its own, their
+  // requests would otherwise go unanswered until they time out.
   if (node) groupsOn(node);
-  /** The keys whose next socket would meet the same problem again. */
+  /** The keys whose sockets are always plain, because sharing would fail in the same way again. */
   const unshared = new Set<string>();
 
   function routeTo(given: string, subprotocols: readonly string[]): Route {
     const url = resolve(given);
-    // Members may reach one site under different names, as a phone and a laptop do on a local network.
+    // Members may reach one site under different host names, as a phone and a laptop do on a local
+    // network. A root-relative URL is therefore hashed as given, or their keys would differ.
     const address = node && /^\/(?!\/)/.test(given) ? given : url;
     const key = shortHash(JSON.stringify([name, address, subprotocols, user]));
     return {
       url: url ?? given,
       subprotocols,
-      // A plain WebSocket throws the usual error for an invalid URL.
-      attach: (listener) =>
-        url && !unshared.has(key)
-          ? (groupOf(key, { protocol, url, subprotocols }, node)?.add(listener) ?? null)
-          : null,
+      attach(listener) {
+        // An invalid URL is left to a plain WebSocket, which throws the usual error for it.
+        if (!url || unshared.has(key)) return null;
+        const group = groupOf(key, { protocol, url, subprotocols }, node);
+        return group ? group.add(listener) : null;
+      },
       onUnshare(reason, cause) {
         if (PERMANENT_REASONS.includes(reason)) unshared.add(key);
-        hasStaleLocks ||= reason === 'storage-cleared';
+        if (reason === 'storage-cleared') hasStaleLocks = true;
         explainUnshared(reason, cause);
       },
     };

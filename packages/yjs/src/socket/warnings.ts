@@ -6,7 +6,7 @@ export function explainUnshared(reason: UnshareReason, cause?: unknown): void {
   warnOnce(reason, `This page uses a WebSocket of its own, because ${REASONS[reason]}.${detail}`);
 }
 
-/** Providers reconnect forever, and would otherwise fill the console. */
+/** Logs each code only once, because providers reconnect forever and would flood the console. */
 export function warnOnce(code: string, message: string): void {
   if (warned.has(code)) return;
   warned.add(code);

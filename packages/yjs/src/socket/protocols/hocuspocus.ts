@@ -19,7 +19,10 @@ import {
 
 const CLOSE = 7;
 
-/** Many documents per connection. Its server authorizes and answers each address by itself (Y34). */
+/**
+ * Hocuspocus multiplexes many documents over one connection. Each frame starts with a document's
+ * address, and the server authorizes and answers each address separately (Y34).
+ */
 export const HOCUSPOCUS: Protocol = {
   name: 'hocuspocus',
   isAddressed: true,
@@ -37,7 +40,10 @@ export const HOCUSPOCUS: Protocol = {
 class AddressRouter implements Router {
   readonly #connection: RoutedConnection;
   readonly #holders = new Map<string, Client>();
-  /** The server closes an address asynchronously, which would hit its next holder. */
+  /**
+   * The addresses that have been closed, and cannot be reused on this connection. The server closes
+   * an address asynchronously, so it could end the session of the next client that opened it.
+   */
   readonly #closed = new Set<string>();
   #receivedCount = 0;
 
@@ -71,10 +77,11 @@ class AddressRouter implements Router {
     }
     const holder = this.#holders.get(head.address);
     if (!holder) return;
-    // The connection may be older than the user's cookie, so only a new one can restrict a latecomer.
+    // A client that joined an open connection is judged by that connection's cookie, which may
+    // predate the user's login. Retry on a new connection before passing on a restriction.
     if (connection.isLate(holder) && (isRefusal(head) || isReadOnlyGrant(head)))
       return connection.renew(holder);
-    holder.isSynced ||= isAnswer(head);
+    if (isAnswer(head)) holder.isSynced = true;
     connection.deliver(holder, frame);
   }
 
@@ -82,10 +89,16 @@ class AddressRouter implements Router {
     for (const [address, holder] of this.#holders) if (holder === client) this.#close(address);
   }
 
-  /** A latecomer may have joined a dead connection, and a provider that has heard nothing never gives up. */
+  /**
+   * Moves a client to a new connection if the server stays silent after its login. The connection
+   * that it joined may be dead, and a provider that has never received a message does not time out.
+   */
   #awaitReply(client: Client): void {
     const count = this.#receivedCount;
-    new Alarm(() => count === this.#receivedCount && this.#connection.renew(client), REPLY_MS);
+    new Alarm(() => {
+      const hasReceivedNothing = count === this.#receivedCount;
+      if (hasReceivedNothing) this.#connection.renew(client);
+    }, REPLY_MS);
   }
 
   #close(address: string): void {
