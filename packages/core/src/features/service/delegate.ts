@@ -68,11 +68,18 @@ export function cloneValue(value: unknown, operation: string, path: string): unk
  */
 export function methodsOf(result: unknown, signal: AbortSignal): Methods {
   if (typeof result !== 'function') return Object(result);
-  const cleanUp = (): void => void result();
-  // In either case, an error of the cleanup is reported as uncaught, like that of any listener.
-  if (signal.aborted) queueMicrotask(cleanUp);
-  else signal.addEventListener('abort', cleanUp);
+  cleanUpOnAbort(() => result(), signal);
   return {};
+}
+
+/** Runs `cleanUp` when `signal` aborts, or in a microtask if it already has. */
+export function cleanUpOnAbort(cleanUp: () => unknown, signal: AbortSignal): void {
+  const run = (): void => {
+    cleanUp();
+  };
+  // In either case, an error of the cleanup is reported as uncaught, like that of any listener.
+  if (signal.aborted) queueMicrotask(run);
+  else signal.addEventListener('abort', run);
 }
 
 /** @throws DoyenError `not-found` */

@@ -31,7 +31,10 @@ export async function readTopic(
   const operation = `${route.name}.listen()`;
   const backoff = new RestartBackoff();
   const isWanted = () => !signal.aborted && !node.isLeaving();
-  /** A topic that stays refused fails every 10 s, which would fill the console. */
+  /**
+   * The last error's message, so that repeats are not logged. A topic that the server keeps
+   * refusing fails every 10 s, which would flood the console.
+   */
   let logged: string | undefined;
   const report = (cause: unknown): void => {
     const error = resourceError(route.name, cause);
@@ -47,7 +50,8 @@ export async function readTopic(
   };
   while (isWanted()) {
     const outcome = new Outcome(operation);
-    // `onRestart` makes the stream follow the leader, and outlast outages.
+    // Passing `onRestart` makes the stream restart after a failover or an outage, instead of
+    // failing.
     const options = { signal, timeoutMs: Infinity, onRestart: () => undefined };
     const startedAt = node.clock.now();
     try {

@@ -7,7 +7,7 @@ export type TopicItem =
   | { readonly type: 'gap' }
   | { readonly type: 'error'; readonly error: PostedError };
 
-/** An item, and what it counts toward a backlog. */
+/** An item, and the number of bytes that it adds to a reader's backlog. */
 export interface Entry {
   readonly item: TopicItem;
   readonly cost: number;
@@ -43,15 +43,13 @@ export class Reader implements AsyncIterableIterator<TopicItem[]> {
 
   /** Returns several items at a time, because copying and sending each by itself makes a burst three times slower. */
   async next(): Promise<IteratorResult<TopicItem[]>> {
-    if (this.#queue.length === 0 && !this.#isClosed)
-      await new Promise<void>((resolve) => (this.#wake = resolve));
+    if (this.#queue.length === 0 && !this.#isClosed) {
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve;
+      });
+    }
     if (this.#isClosed) return { done: true, value: undefined };
-    let total = 0;
-    const end = this.#queue.findIndex(({ cost }) => {
-      total += cost;
-      return total > BATCH_COST;
-    });
-    const batch = this.#queue.splice(0, end < 0 ? Infinity : Math.max(end, 1));
+    const batch = this.#takeBatch();
     for (const { cost } of batch) this.#backlog.remove(cost);
     return { done: false, value: batch.map(({ item }) => item) };
   }
@@ -66,6 +64,18 @@ export class Reader implements AsyncIterableIterator<TopicItem[]> {
 
   [Symbol.asyncIterator](): this {
     return this;
+  }
+
+  /** Dequeues as many entries as fit into a batch. An oversized entry gets a batch to itself. */
+  #takeBatch(): Entry[] {
+    let count = 0;
+    let totalCost = 0;
+    for (const { cost } of this.#queue) {
+      totalCost += cost;
+      if (count > 0 && totalCost > BATCH_COST) break;
+      count += 1;
+    }
+    return this.#queue.splice(0, count);
   }
 }
 

@@ -10,7 +10,7 @@ export const TOPIC_METHOD = '_listen';
 /** The topics that a page or a worker serves while it leads. */
 export class Topics {
   readonly #topics = new Map<string, Topic>();
-  /** That of the factory's latest run. */
+  /** The handler and options of the factory's latest run. */
   #host: TopicHost | undefined;
 
   /** Begins a run of the factory, whose topics end with `signal`. Returns its `onTopic()`. */
@@ -38,7 +38,10 @@ export class Topics {
     };
   }
 
-  /** Like any method, this is called only while the resource is open. */
+  /**
+   * Implements {@link TOPIC_METHOD}. Like any method, it is called only while the resource is open,
+   * so `#host` is always set.
+   */
   readonly read = (input: unknown): Reader => {
     const name = String(input);
     const topic = this.#topics.get(name) ?? new Topic(name, this.#host as TopicHost);
