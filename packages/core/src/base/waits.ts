@@ -10,7 +10,7 @@ export const DEFAULT_JOIN_GRACE_MS: number = 3000;
 /** The default time from suspicion to eviction. */
 export const DEFAULT_SUSPICION_MS = 20_000;
 
-/** The default time for which a suspected leader keeps leadership although others confirm it. */
+/** The default time for which a leader keeps leadership after others have confirmed a suspicion. */
 export const DEFAULT_MIN_LEADER_SUSPICION_MS = 2000;
 
 /** The minimum silence before an unreachable member becomes a suspect (M5). */

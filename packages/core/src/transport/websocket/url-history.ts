@@ -22,9 +22,10 @@ export class UrlHistory {
     if (this.isBalanced || instance === instances.at(-1)) return false;
     // A restart or a late DNS update also changes where a URL leads, but does not change it back.
     const hasReturned = instances.includes(instance);
-    if (instances.push(instance) > REMEMBERED_INSTANCES) instances.shift();
-    // A link that works is not dialed again, so that proof can take days. But a node's only URL has
-    // no other reason to lead both to itself and to another node.
+    instances.push(instance);
+    if (instances.length > REMEMBERED_INSTANCES) instances.shift();
+    // A working link is not dialed again, so it can take days to see an instance return. There is
+    // an earlier sign: a node's only URL leads both to itself and to others only if it is balanced.
     const isShared = this.#isOnlyUrl && instances.length > 1 && instances.includes(this.#self);
     this.isBalanced = hasReturned || isShared;
     return this.isBalanced;
