@@ -98,7 +98,11 @@ class NodePresence extends EventTarget implements Feature {
   #members: readonly Member[] = [];
   #refreshedAt = -Infinity;
   #isRefreshScheduled = false;
-  /** The fields of the reported update that have not fit since. A cursor that moves during an oversized drag must not clear them. */
+  /**
+   * The fields of the oversized update that was last reported. No further fault is emitted until
+   * each has been updated successfully. With a single flag, every cursor move during an oversized
+   * drag would reset it, and the fault would repeat.
+   */
   readonly #skippedFields = new Set<string>();
 
   constructor(node: FeatureHost, user: Promise<string>) {

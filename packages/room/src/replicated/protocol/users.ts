@@ -1,9 +1,13 @@
-// The page of a `user` starts its instance with a hash of that user (ADR 34). Ballots, calls and relays all
-// name instances, so each can be checked against a login without a table, even weeks after its page has closed.
+// If a page has a `user`, its instance starts with a hash of that user (ADR 34). Ballots, calls and
+// relays all name an instance, so the server can check them against a login without a lookup table,
+// even weeks after the page has closed.
 import { shortHash } from '../base.ts';
 import type { Caller } from './snapshot.ts';
 
-/** JSON escapes lone surrogates, which would otherwise all be hashed as the same character. */
+/**
+ * Returns the prefix of a user's instances. The user is hashed as JSON, which escapes lone
+ * surrogates. Otherwise, users that differ only in those would get the same prefix.
+ */
 export const instancePrefixOf = (user: string): string =>
   shortHash(JSON.stringify(user)) + SEPARATOR;
 
@@ -23,7 +27,10 @@ export function isPageOf(user: string): (caller: Caller) => boolean {
   return (caller) => caller.user === user && hasPrefix(caller.instance, prefix);
 }
 
-/** The rest is checked too, or invented instances could make the caller table too large to send. */
+/**
+ * Also limits what follows the prefix. A visitor could otherwise invent very long instances, and
+ * make the caller table too large to send.
+ */
 const hasPrefix = (instance: string, prefix: string): boolean =>
   instance.startsWith(prefix) && /^[\w-]{1,32}$/.test(instance.slice(prefix.length));
 

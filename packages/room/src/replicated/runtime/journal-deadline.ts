@@ -25,8 +25,8 @@ export class JournalDeadline {
       hasSucceeded = true;
       return result;
     } finally {
-      // This goes by the time and not by the error, because the storage may report the timeout
-      // first.
+      // Recognize a timeout by the elapsed time instead of by the error, because the storage may
+      // reject with a timeout error of its own first.
       const elapsedMs = this.#clock.now() - startedAt + TIMER_ERROR_MS;
       if (!hasSucceeded && elapsedMs >= timeoutMs) this.extend(2 * timeoutMs);
       else if (elapsedMs >= FIRST_TIMEOUT_MS) this.extend(timeoutMs);

@@ -142,7 +142,8 @@ class Registry implements Feature {
   }
 
   #onDeparture(member: Member): void {
-    const [oldest] = this.#departed.set(member.instance, member).keys();
+    this.#departed.set(member.instance, member);
+    const [oldest] = this.#departed.keys();
     if (oldest && this.#departed.size > MAX_DEPARTED_MEMBERS) this.#departed.delete(oldest);
   }
 

@@ -1,6 +1,6 @@
-// The most that a room's server parses for a visitor (D33). Parsing cannot be interrupted, and
-// other rooms share the process, so each limit is checked first, and is just above what an honest
-// page sends.
+// Limits the size of what a room's server parses for a visitor (D33). Parsing cannot be
+// interrupted, so a huge message would block every room in the process. Each limit is therefore
+// checked before parsing, and is just above what an honest page sends.
 import { MAX_WINDOW_BYTES, type TransferKind } from '../protocol/messages.ts';
 import { MAX_COPY_BYTES } from '../protocol/modes/adoption.ts';
 import { MAX_ACTION_BYTES } from '../protocol/snapshot.ts';
@@ -19,20 +19,21 @@ export function checkVisitorPacket(data: Uint8Array): void {
  * @throws RangeError if no page would send its server the transfer that this part belongs to.
  */
 export function admitsVisitorPart({ kind, total, sources }: Part, isUsed: boolean): boolean {
-  // Sixteen bytes of a packed message can stand for a megabyte.
+  // Packing would bypass the size limit, because a 16-byte instruction can expand to a megabyte.
   if (sources) throw new RangeError('a transfer to the server is packed');
   const limit = (MAX_VISITOR_TRANSFER_BYTES[kind] ?? 0) + ENVELOPE_BYTES;
   if (total > limit)
     throw new RangeError(`a transfer of "${kind}" is too large: the limit is ${limit} bytes`);
-  // This is no violation, because the room may have asked for the copy just before it adopted
-  // another.
+  // A room that is in use ignores a copy. Sending one is not a violation, because the room may have
+  // asked for it just before it adopted another.
   return kind !== 'fetched' || !isUsed;
 }
 
 /** The largest honest packet is a promise that lists the voters of a very large room. */
 const MAX_VISITOR_PACKET_BYTES = 256 * 1024;
 /**
- * A window ends with the call that overflows it. In a replay, that call can also carry an error.
+ * A page adds calls to a message until it exceeds the window, so the message can be larger by one
+ * call's input. In a replay, that call can also carry an error.
  */
 const LARGEST_CALLS_BYTES = MAX_WINDOW_BYTES + MAX_ACTION_BYTES;
 const LARGEST_REPLAY_BYTES = LARGEST_CALLS_BYTES + MAX_ACTION_BYTES;

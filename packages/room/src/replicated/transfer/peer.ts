@@ -33,7 +33,10 @@ interface Outgoing extends LargeMessage {
 }
 
 export interface PeerListener {
-  /** False for a room's server, which parses only the bytes that have really arrived (D33). */
+  /**
+   * False if the peer is a room's server, which refuses packed messages because a few bytes could
+   * expand to megabytes (D33).
+   */
   readonly acceptsPacking: boolean;
   /** Returns whether a message of this size may be encoded now, and if so counts it. */
   admitUpload(bytes: number): boolean;

@@ -46,7 +46,8 @@ export class Upload {
   }
 
   onAcknowledged({ round, received, problem }: Acknowledgment): void {
-    // Otherwise a member could have one snapshot after another encoded without downloading any.
+    // Ignore an acknowledgment of bytes that were never sent. A member could otherwise end each
+    // transfer instantly, and make this node encode snapshot after snapshot at no cost to itself.
     if (received > this.#furthestSent) return;
     this.#roundTripMs ??= Math.min(this.#env.now() - this.movedAt, LONGEST_ROUND_TRIP_MS);
     if (received > this.#received) this.#advance(received);

@@ -25,8 +25,8 @@ export class LogFetcher {
   poll({ ballot, log }: Snapshot, replicas: readonly string[]): void {
     const number = missingChunkOf(log);
     const env = this.#env;
-    // A server that has adopted a copy without its log takes no chunks, because they could be
-    // forged.
+    // A server lacks chunks if it has adopted a copy without its log. It does not fetch them,
+    // because a visitor could forge them.
     if (number === undefined || env.isServer(env.self)) return;
     const key = `${number}/${ballot}`;
     if (this.#request?.key !== key) this.#request = { key, retry: new Retry(env), attempts: 0 };

@@ -19,7 +19,7 @@ import {
 } from './mode.ts';
 
 /** What the membership layer knows beyond the roster. */
-export interface Presence extends Hearing {
+export interface Liveness extends Hearing {
   /** Whether a member is suspected, and has probably crashed or been suspended. */
   isLost(instance: string): boolean;
   isUnsteady(): boolean;
@@ -40,18 +40,18 @@ export abstract class DevicesMode implements Mode {
   protected readonly env: Environment;
   protected readonly directory: ReplicaDirectory;
   protected readonly watch: HostWatch;
-  readonly #presence: Presence;
+  readonly #liveness: Liveness;
   readonly #openedAt: number;
   /** The members that may have been frozen, as of the last poll. */
   #dormant: readonly string[] = [];
   #canCoordinate = true;
   #wasCutOff = false;
 
-  constructor(env: Environment, directory: ReplicaDirectory, presence: Presence) {
+  constructor(env: Environment, directory: ReplicaDirectory, liveness: Liveness) {
     this.env = env;
     this.directory = directory;
-    this.watch = new HostWatch(env, directory, presence);
-    this.#presence = presence;
+    this.watch = new HostWatch(env, directory, liveness);
+    this.#liveness = liveness;
     this.#openedAt = env.now();
   }
 
@@ -114,7 +114,7 @@ export abstract class DevicesMode implements Mode {
     const isApart = ({ instance, status }: Member) =>
       status === 'alive' && !hasVoter(voters, instance);
     const isMerging = this.#wasCutOff && this.directory.possibleReplicas.some(isApart);
-    this.#wasCutOff = isMerging || this.#presence.isCutOff();
+    this.#wasCutOff = isMerging || this.#liveness.isCutOff();
     return this.#wasCutOff;
   }
 
@@ -218,7 +218,7 @@ export abstract class DevicesMode implements Mode {
       .sort((a, b) => a.startedAt - b.startedAt)
       .map(({ instance }) => instance);
     // A leader that wakes from a pause is no candidate for 10 s, even if it then reaches nobody (E8a).
-    if (this.#presence.isUnsteady()) candidates.push(self);
+    if (this.#liveness.isUnsteady()) candidates.push(self);
     const first = leader && candidates.includes(leader) ? leader : candidates[0];
     const chosen = first ? this.directory.chooseCoordinator(first) : null;
     // Following needs no wait, because another device coordinates only once it has waited itself.
@@ -239,7 +239,7 @@ export abstract class DevicesMode implements Mode {
   }
 
   #isGone(instance: string): boolean {
-    return this.directory.hasDeparted(instance) || this.#presence.isLost(instance);
+    return this.directory.hasDeparted(instance) || this.#liveness.isLost(instance);
   }
 
   /** Whether waiting longer could not reveal a newer commit on this fork. */
@@ -265,7 +265,7 @@ export abstract class DevicesMode implements Mode {
 
   /** A node that is slow to connect leads alone at first, but the room may already have a state. */
   #isDiscovering(): boolean {
-    return this.#presence.isDiscovering() && !this.env.isDue(this.#openedAt + DISCOVERY_MS);
+    return this.#liveness.isDiscovering() && !this.env.isDue(this.#openedAt + DISCOVERY_MS);
   }
 
   #voterSetOf(instances: readonly string[]): VoterSet {

@@ -46,14 +46,17 @@ export function fenced(journal: Journal, admit: () => Promise<void>): Journal {
     async append(entry) {
       let earlier: string[] = [];
       if (!hasEntry || isCleared) {
-        // A deletion fails only the handles that have returned an entry. Without this one, a page that froze
-        // just after it was admitted would create the journal again, with its whole copy.
+        // Deleting a journal invalidates only the handles that have returned an entry, so append a
+        // no-op first. Otherwise, a page that froze just after `admit()` could wake after the
+        // deletion, and create the journal again with its whole copy.
         earlier = await journal.append(NO_OP_ENTRY);
         await admit();
-        isAdmitted = hasEntry = true;
+        isAdmitted = true;
+        hasEntry = true;
         isCleared = false;
       }
-      // A journal that is already in use is admitted afterward, because an unloading page gets only one write (R38f).
+      // If the journal already has entries, write first and call `admit()` afterward. An unloading
+      // page has time for only one storage operation, which must be this write (R38f).
       const entries = await journal.append(entry);
       // The page that cleared the journal may have closed before it could delete it.
       if (!isAdmitted || entries.includes(CLEARING_ENTRY)) await admit();
