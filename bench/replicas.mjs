@@ -24,7 +24,7 @@ const CONTENDERS = [
   { name: "etcd's Raft leader", start: startEtcd },
   { name: '`etcdctl lock`', start: startEtcdLock },
 ];
-/** These are only killed. */
+/** Clusters of other sizes, for which only the failover after a kill is measured. */
 const OTHER_SIZES = [
   { name: 'Doyen, one of two replicas', start: (cluster) => startDoyen(cluster, { size: 2 }) },
   {

@@ -13,7 +13,7 @@ import { HONEST_USES } from './stalls/honest-uses.mjs';
 import { LOADS } from './stalls/loads.mjs';
 import { row, table } from './statistics.mjs';
 
-/** A line ends as soon as the bystander has waited this long for one call. */
+/** A measurement ends as soon as the bystander has waited this long for one call. */
 const MAX_WAIT_MS = 10_000;
 /** This limits each of a line's steps: saving its rooms, connecting, and running. */
 const MAX_STEP_MS = 60_000;

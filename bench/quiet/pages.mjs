@@ -10,7 +10,7 @@ const visit = { doyen: visitRoom, hocuspocus: visitDocument }[CONTENDER];
 const activity = new Activity();
 const pages = [];
 
-/** Each page has its own user and address, because the server rations its time by those. */
+/** Each page has its own user and address, because the server rate-limits each of those. */
 async function openPage(room, index) {
   const headers = { 'x-real-ip': `10.0.${Math.floor(index / 256)}.${index % 256}` };
   class Socket extends activity.watchSockets(WebSocket) {

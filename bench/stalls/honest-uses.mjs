@@ -28,7 +28,8 @@ export const HONEST_USES = [
       for (const { presence } of rooms) {
         const move = () => presence.update({ x: Math.random(), y: Math.random() });
         timers.push(setInterval(move, CURSOR_MS));
-        // People do not move in step.
+        // Stagger the updates, because real users do not all move their cursors at the same
+        // instant.
         await sleep(CURSOR_MS / people);
       }
       await until(() => rooms[0].presence.others.length === people - 1, 'every cursor');

@@ -31,7 +31,7 @@ export class EditorTab extends Tab {
     return this.page.evaluate(() => globalThis.doyenText?.provider.synced ?? false);
   }
 
-  /** Records the provider's `status` events from now on. The result returns the distinct ones. */
+  /** Starts recording `status` events. Returns a function that reads the distinct statuses. */
   async watchStatuses(): Promise<() => Promise<string[]>> {
     const seen = await this.page.evaluateHandle(() => {
       const statuses = new Set<string>();
@@ -41,7 +41,7 @@ export class EditorTab extends Tab {
     return () => seen.evaluate((statuses) => [...statuses]);
   }
 
-  /** Blocks the page's main thread. The result unblocks it. */
+  /** Blocks the page's main thread, and returns a function that unblocks it. */
   async hang(): Promise<() => Promise<unknown>> {
     const devtools = await this.page.context().newCDPSession(this.page);
     await devtools.send('Debugger.enable');

@@ -183,7 +183,7 @@ async function typeInAll(tabs: readonly EditorTab[]): Promise<string> {
   return LETTERS.slice(0, tabs.length).join('');
 }
 
-/** The result asserts that no provider has reported a status meanwhile (Y31a). */
+/** Returns a function that asserts that no provider has reported a status since (Y31a). */
 async function watchStatuses(tabs: readonly EditorTab[]): Promise<() => Promise<void>> {
   const watches = await Promise.all(tabs.map((tab) => tab.watchStatuses()));
   return async () => {

@@ -112,7 +112,8 @@ test('on plain HTTP, a second tab takes the socket within seconds when the first
   await page.getByRole('link', { name: 'Open another tab' }).click();
   const second = await opened;
   await expectOrders(second);
-  // Half of the members vanish together. Survivors that took themselves for cut off would wait 22 s.
+  // Half of the members vanish together. If the survivors mistook that for an outage of their own
+  // network, the failover would take 22 s.
   await page.close();
   await expect
     .poll(() => socketOwners(demo), { timeout: 12_000 })

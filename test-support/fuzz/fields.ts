@@ -9,7 +9,7 @@ export const FIELD_EDITS: Record<string, Edit> = {
     const [, key, value] = dice.pick(slotsOf(donor));
     Reflect.set(dice.pick(slotsOf(message))[0], key, value);
   },
-  /** Finds code that tells messages apart by their fields. */
+  /** Adds another message's fields, to catch code that infers a message's type from its fields. */
   'fields merged'(message, donor) {
     Object.assign(message, { ...donor, ...message });
   },

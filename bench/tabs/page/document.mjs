@@ -4,7 +4,8 @@ import * as Y from 'yjs';
 
 const { contender, room } = Object.fromEntries(new URLSearchParams(location.search));
 const doc = new Y.Doc();
-// Each update names this random id twice. One in 16 is a byte shorter, which would change the traffic by 8%.
+// Each update contains the random client id twice. One id in 16 encodes a byte shorter, which would
+// change the traffic by 8%, so set the top bit to fix its length.
 doc.clientID = (doc.clientID | 0x8000_0000) >>> 0;
 const text = doc.getText('text');
 const createdAt = performance.now();

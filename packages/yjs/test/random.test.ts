@@ -16,7 +16,7 @@ test.each(seeds(3))('Y2, Y3: all replicas converge after random faults (seed %d)
   await weather.calm();
   await cluster.sim.runUntil(() => cluster.isConverged && cluster.isSynced, { withinMs: 120_000 });
   expect(weather.misplaced(), cluster.shown()).toEqual([]);
-  // States that nobody was left to remove expire after 30 s.
+  // An awareness state that no surviving member has removed takes 30 s to expire.
   await cluster.sim.runUntil(
     () => {
       const present = String(cluster.running.map(({ doc }) => doc.clientID).sort());

@@ -16,8 +16,8 @@ import type { SimNode, Simulation } from '../../src/testing/index.ts';
 
 /**
  * Opens a room with round trips of about 100 ms. Only the tabs of a device have links to each
- * other. Unless it is to be quiet, every node has an input every few seconds, which sends no
- * message.
+ * other. Unless `isQuiet` is set, every node gets an input every few seconds, which keeps the room
+ * from resting without sending any message.
  */
 async function openRoom(size: number, leader: string, { tabs = 1, isQuiet = false } = {}) {
   const visitors = Array.from({ length: size }, (_, index) => `v${index}`);

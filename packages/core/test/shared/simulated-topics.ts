@@ -15,8 +15,9 @@ interface Listener {
 const TOPICS = ['a', 'b', 'c'];
 
 /**
- * Adds topics to a simulated feed. Each has all of the server's messages from when its join takes effect,
- * and replays none. Listeners come and go at random, and the server sometimes refuses or ends a subscription.
+ * Adds topics to a simulated feed. A topic carries every message that the server sends after the
+ * subscription takes effect, and no earlier ones. Listeners come and go at random, and the server
+ * sometimes refuses or ends a subscription.
  */
 export function simulateTopics(feed: ReturnType<typeof simulateFeed>, random: () => number) {
   const { sim, server } = feed;
@@ -93,14 +94,17 @@ export function simulateTopics(feed: ReturnType<typeof simulateFeed>, random: ()
       else if (id && feed.participants.has(id)) listen(id, topic);
     },
 
-    /** A tab is about to restart. */
+    /** Forgets the listeners of a tab that is about to restart. */
     forget(id: string): void {
       for (const listener of listeners) if (listener.id === id) listeners.delete(listener);
       feed.participants.delete(id);
       joined.delete(id);
     },
 
-    /** Once the faults have ended, every listener is up to date, and no topic is joined without one. */
+    /**
+     * Ends the faults, then checks that every listener is up to date, and that no topic stays
+     * subscribed without a listener.
+     */
     async check(): Promise<void> {
       isHealthy = true;
       await sim.run(15_000);

@@ -4,7 +4,7 @@ import { ERRORS, Replicas } from './replicas.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();
-  // Its messages would arrive in real time.
+  // Fake timers do not control a MessageChannel, so its messages would arrive in real time.
   vi.stubGlobal('MessageChannel', undefined);
   vi.spyOn(Math, 'random').mockImplementation(seededRandom(1, 0));
   // A node takes its id and the phase of its heartbeats from here, and the times depend on both.
@@ -74,9 +74,10 @@ describe('a killed leader', () => {
     await replicas.run(8000);
     replicas.block(() => false);
     await replicas.run(5000);
-    // The longest delays.
+    // Make the jitter choose the longest redial delays, which is the worst case.
     vi.spyOn(Math, 'random').mockReturnValue(0.99);
-    // The last replica goes first, because its redial would report the leader for all (M21).
+    // Kill the last replica first. It was never blocked, so it would redial promptly and report the
+    // leader's death to the others (M21), which would hide a slow redial of theirs.
     for (const index of [3, 0]) {
       replicas.kill(replicas.at(index));
       await replicas.run(3000);

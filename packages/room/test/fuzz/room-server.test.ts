@@ -37,7 +37,8 @@ class Eavesdropper implements Source<Message> {
 
   overhear(from: string, message: Message): void {
     if (from === SERVER_ID && message.type === 'prepare') this.ballot = message.ballot;
-    // Snapshots are rare, and the most dangerous.
+    // Snapshots are the most dangerous messages, but so rare that other `accept` messages would
+    // crowd them out, so they get a list of their own.
     const kind = message.type === 'accept' && message.update?.snapshot ? 'snapshot' : message.type;
     this.heard.set(kind, [...(this.heard.get(kind) ?? []), message].slice(-REMEMBERED));
   }
@@ -48,7 +49,8 @@ class Eavesdropper implements Source<Message> {
     const text = JSON.stringify(dice.pick(dice.pick([...this.heard.values()])));
     const own = `${numberOf(this.ballot) + 1}/${this.instance}`;
     const ballot = dice.pick([this.ballot, this.ballot, own]);
-    // A call with a new id and input shows up in the state, if it runs. Half of the names become his own.
+    // Give each call a new id and input, so that it shows up in the state if it runs. Bob also
+    // replaces half of the names with his own.
     const forged = text
       .replace(/"ballot":"[^"]*"/g, `"ballot":"${ballot}"`)
       .replace(/"id":\d+/g, () => `"id":${++this.#callId}`)
@@ -167,7 +169,7 @@ test.each(seeds(2))(
       for (const packet of packets) tap.inject('bob', SERVER_ID, packet);
       await ada.add(`${round}`);
       const sentBytes = packets.reduce((sum, { length }) => sum + length, 0);
-      // The rest is Ada's call, and the acknowledgments that the pages parse.
+      // The extra 64 KiB allow for Ada's call, and for the acknowledgments that the pages parse.
       expect(meter.parsed, `round ${round}`).toBeLessThan(sentBytes + 64 * KiB);
       expect(meter.longestParsed, `round ${round}`).toBeLessThan(3.1 * MiB);
     }

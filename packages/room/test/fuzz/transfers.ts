@@ -24,7 +24,10 @@ export function partsOf(
   return packets;
 }
 
-/** About 65 kB in the transfers `id` and `id + 1`, which expand to a costly call of this size. */
+/**
+ * Returns the packets of two transfers, `id` and `id + 1`. They total about 65 kB, but unpack to a
+ * {@link costlyCall} of the given size.
+ */
 export function packedCall(
   state: string,
   { kind, id, bytes }: { kind: TransferKind; id: number; bytes: number },

@@ -17,7 +17,8 @@ const GARBAGE = [
     ballot,
   })),
   { type: 'prepare', ballot: '7/someone else', leader: 'a' },
-  // Fields of other messages. Read as a ballot, the first would make every later one invalid.
+  // Each of these has a field that belongs to another type of message. If the first one's `ballot`
+  // were used, every later ballot would be invalid.
   { type: 'absent', ballot: 'x' },
   { type: 'nack', ballot: '0/', voter: null },
   { type: 'hello', profile: { revision: 99, version: 0, device: 'a', user: 'a', ballot: '0/' } },

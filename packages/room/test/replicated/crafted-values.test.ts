@@ -53,7 +53,7 @@ test('R39b: a long key is not hashed again for each value below it', () => {
   const fields = (value: number) => Object.fromEntries(range(100).map((at) => [`f${at}`, value]));
   const item = (changed: number) => ({ [key]: { ...fields(1), changed } });
   const paths = Object.keys(fields(1)).map((field) => [key, field]);
-  // Hashing multiplies once for each character.
+  // The hash calls `Math.imul()` once per character, so counting those calls measures the work.
   const multiply = vi.spyOn(Math, 'imul');
   fingerprintOf([item(1)], [item(2)], [[]]);
   fingerprintOf({ [key]: fields(1) }, { [key]: fields(2) }, paths);

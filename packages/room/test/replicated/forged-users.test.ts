@@ -67,7 +67,7 @@ const isForged = async ({ sim, server }: Room): Promise<boolean> => {
   return server.value.includes('ada: forged');
 };
 
-/** Each returns whether it has worked. */
+/** Each attack resolves to whether it succeeded. */
 const ATTACKS: Record<string, (room: Room) => Promise<boolean>> = {
   'D27: names Ada in a call'(room) {
     room.tap.inject('bob', SERVER_ID, room.calls('ada'));
@@ -156,7 +156,7 @@ describe('an admitted user with a modified page', () => {
     expect(room.sim.ids.flatMap((id) => codesOf(room.sim, id, 'fault'))).toEqual([]);
   });
 
-  // This shows that each attack is real.
+  // This is the control. An attack that never works would pass the other tests without any defense.
   it.each(Object.entries(ATTACKS))(
     '%s, which works where members are trusted',
     async (_, attack) => {

@@ -184,7 +184,7 @@ describe.each(SEEDS)('a fault in a quiet room (seed %i)', (seed) => {
     const { sim, bob } = await restedRoom({ seed });
     sim.crash('cat');
     expect(await sim.runUntil(() => bob.online.length === 2)).toBeLessThan(30_000);
-    // It is evicted after 20 s.
+    // Wait until the vanished page has been evicted, which takes 20 s, and the room rests again.
     await sim.run(40_000);
     expect(await mostSent(sim, ['ada', 'bob'], 40_000)).toBeLessThanOrEqual(2);
   });
@@ -192,7 +192,7 @@ describe.each(SEEDS)('a fault in a quiet room (seed %i)', (seed) => {
   it.each([15_000, 60_000, 600_000])('M26c: a page that slept %i ms catches up', async (ms) => {
     const { sim, ada, bob, statuses } = await restedRoom({ seed });
     sim.pause('bob');
-    // A long sleep outlasts its socket.
+    // A socket does not survive more than two minutes of sleep.
     if (ms > 120_000) sim.net.sever('bob', SERVER_ID);
     await ada.add('meanwhile');
     await sim.run(ms);

@@ -98,7 +98,7 @@ describe('what a visitor sends', () => {
     }
     for (const batch of range(4)) {
       const records = range(250).map((at) => invent(`${batch}-${at}`));
-      // Otherwise the simulator would take them for a bug.
+      // Register the invented members, or the simulator's checks would report them as a bug.
       for (const node of records) sim.observe({ type: 'started', node });
       driver.input((machine) => machine.receive(peer, encode(asMessage(...records))));
     }

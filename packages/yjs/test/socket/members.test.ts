@@ -1,4 +1,4 @@
-// `{ node }`, bounds and invalid input.
+// Tests `sharedSocket()` with the `node` option, at its limits, and with invalid input.
 import { join, memory } from '@doyen/core';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -209,7 +209,8 @@ describe('invalid input', () => {
     socket.onmessage = ({ data }) => echoed.push(new Uint8Array(data));
     for (const frame of samples) socket.send(frame);
     await office.sim.run(1000);
-    // Requests are merged, and a removal of the socket's own cursor is answered.
+    // Only custom frames pass through unchanged. A shared socket merges sync requests, and sends an
+    // extra awareness frame when its own cursor is removed.
     const isCustom = (frame: Uint8Array) => frame[0] !== 0 && frame[0] !== 1;
     expect(echoed.filter(isCustom)).toEqual(samples.filter(isCustom));
     expect(socket.readyState).toBe(socket.OPEN);

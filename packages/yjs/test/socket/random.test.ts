@@ -101,7 +101,7 @@ async function play(options: OfficeOptions & { seed: number }, hasOutages: boole
       );
       for (const piece of edits.get(other) ?? []) expect(textOf(editor)).toContain(piece);
     }
-    // A plain socket opens only once (Y31a).
+    // Like a plain socket, a shared one must not report `connected` twice in a row (Y31a).
     expect(editor.statuses.join(' '), tab).not.toMatch(/\bconnected connected/);
     if (!hasOutages) expect(editor.statuses, tab).toEqual(['connected']);
   }

@@ -228,7 +228,7 @@ it.each(['y-websocket', 'hocuspocus'] as const)(
       for (const editor of editors) editor.write('x');
       await sim.run(1000);
     }
-    // The first provider to give up moves the others along.
+    // The first provider that times out gets a new connection, and the other sockets move to it.
     expect(editors.flatMap(({ statuses }) => statuses)).toContain('disconnected');
     for (const editor of editors)
       expect(textOf({ doc: await office.document(editor.room) })).toBe(textOf(editor));

@@ -140,7 +140,10 @@ function openWebsocket(
   return { provider, destroy: () => provider.destroy() };
 }
 
-/** `sharedSocket()` joins the tabs of a real browser for Hocuspocus, so this passes it a simulated node. */
+/**
+ * For Hocuspocus, `sharedSocket()` takes no `node` and needs a real browser's tabs. This builds the
+ * same socket class from its parts, on a simulated node.
+ */
 function openHocuspocus(document: Y.Doc, { room: name, node }: Entry) {
   class Shared extends VirtualSocket {
     constructor(url: string) {

@@ -26,7 +26,10 @@ export interface Entry {
 /** One document's provider, and what it has reported. */
 abstract class Editor {
   readonly doc = new Y.Doc();
-  /** On Hocuspocus without repetitions, because a move repeats `connected` there (Y31a). */
+  /**
+   * The reported statuses. On Hocuspocus, repeats are left out, because each move to a new
+   * connection reports `connected` again (Y31a).
+   */
   readonly statuses: string[] = [];
   readonly closeCodes: number[] = [];
   /** Stateless messages, or y-websocket's custom ones. */

@@ -11,7 +11,10 @@ import type { Entry, app as pageApp } from './app.ts';
 declare const app: typeof pageApp;
 
 export const EVENTUALLY = { timeout: 30_000, interval: 50 };
-/** Far below the 15 s after which a provider repeats its cursor, and the 30 s after which others drop it. */
+/**
+ * A provider repeats its cursor after 15 s, and others drop a stale one after 30 s. This timeout is
+ * much shorter, so that neither can hide a cursor that was lost or left behind.
+ */
 const SOON = { timeout: 8000, interval: 50 };
 
 /** One document in one tab. */

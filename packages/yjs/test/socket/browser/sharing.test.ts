@@ -1,4 +1,4 @@
-// What has no counterpart on a plain socket.
+// Tests the behavior that only a shared socket has. stories.ts compares it with a plain socket.
 import { transform } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 import { readSnippet } from '../../../../../test-support/snippet.mjs';
@@ -101,7 +101,8 @@ describe('y-websocket', () => {
       await other?.write('a');
       await office.settle();
       await tab.back();
-      // A page that had been loaded again would have no editor.
+      // The write also proves that the page came from the back/forward cache, because a reloaded
+      // page would have no editor.
       office.remember(away as Writer);
       await away?.write('b');
       await office.settle();
