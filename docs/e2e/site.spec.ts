@@ -83,8 +83,12 @@ test('on a phone, the menu lists every guide and no page scrolls sideways', asyn
   const guides = readdirSync(new URL('../guide', import.meta.url)).map(
     (file) => `guide/${file.replace(/md$/, 'html')}`,
   );
+  const specs = readdirSync(new URL('../internals/spec', import.meta.url)).map(
+    (file) => `internals/spec/${file.replace(/md$/, 'html')}`,
+  );
+  const references = ['reference/LIMITS.html', 'internals/SPEC.html', ...specs];
   await page.setViewportSize({ width: 360, height: 740 });
-  for (const url of [...PAGES, 'reference/LIMITS.html', 'internals/SPEC.html', ...guides]) {
+  for (const url of [...PAGES, ...references, ...guides]) {
     await open(page, url);
     expect.soft(await page.evaluate(() => document.documentElement.scrollWidth), url).toBe(360);
   }

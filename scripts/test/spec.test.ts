@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { read } from './source.ts';
+import { files, read } from './source.ts';
 import { citedRules, titles } from './title.ts';
 
 // Checks that the documentation and the tests refer to each other correctly.
@@ -11,13 +11,16 @@ function definedRules(text: string): string[] {
   return [...text.matchAll(/^- \*\*([A-Z]{1,2}\d+)\*\*/gm)].map((match) => match[1] ?? '');
 }
 
+/** Each package's file has its implemented rules. The index can define rules that are planned. */
 function specification(): { built: string[]; all: string[] } {
-  const text = read('docs/internals/SPEC.md');
-  const [built = ''] = text.split(NOT_BUILT);
-  return { built: definedRules(built), all: definedRules(text) };
+  const built = files
+    .filter((file) => file.startsWith('docs/internals/spec/'))
+    .flatMap((file) => definedRules(read(file)));
+  const [, planned = ''] = read('docs/internals/SPEC.md').split(NOT_BUILT);
+  return { built, all: [...built, ...definedRules(planned)] };
 }
 
-describe('docs/internals/SPEC.md', () => {
+describe('the specification', () => {
   test('ends with what is not built yet', () => {
     expect(read('docs/internals/SPEC.md').split('\n')).toContain(NOT_BUILT);
   });
