@@ -22,8 +22,7 @@ const SLACK_S = 60;
  */
 export async function schedule(suites, run, cores = CORES) {
   for (const phase of [false, true]) {
-    // A third busy process on two cores gains nothing, and brings every test 50% closer to its timeout.
-    const capacity = phase ? cores + 1 : cores;
+    const capacity = capacityOf(phase, cores);
     const costOf = ({ workers = 1 }) => Math.min(workers, capacity);
     const waiting = suites.filter(({ isRealTime = false }) => isRealTime === phase);
     waiting.sort((a, b) => b.seconds - a.seconds);
@@ -47,6 +46,31 @@ export async function schedule(suites, run, cores = CORES) {
 }
 
 /**
+ * Estimates how long {@link schedule} takes. A phase lasts at least as long as its longest suite,
+ * its total work divided among the workers, and those of its suites that cannot overlap.
+ *
+ * @param {Pick<Suite, 'seconds' | 'workers' | 'isRealTime'>[]} suites
+ * @param {number} cores
+ */
+export function estimateSeconds(suites, cores = CORES) {
+  let total = 0;
+  for (const phase of [false, true]) {
+    const capacity = capacityOf(phase, cores);
+    let longest = 0;
+    let work = 0;
+    let sequential = 0;
+    for (const { seconds, workers = 1, isRealTime = false } of suites) {
+      if (isRealTime !== phase) continue;
+      longest = Math.max(longest, seconds);
+      work += seconds * Math.min(workers, capacity);
+      if (workers > capacity / 2) sequential += seconds;
+    }
+    total += Math.max(longest, work / capacity, sequential);
+  }
+  return total;
+}
+
+/**
  * The time after which a suite counts as hung: twice its usual time on two cores, plus a minute.
  *
  * @param {Pick<Suite, 'seconds' | 'isRandomized'>} suite
@@ -56,6 +80,12 @@ export function limitMs({ seconds, isRandomized }) {
   const slowdown = factor('DOYEN_PATIENCE') * Math.max(1, 2 / CORES);
   // A longer delay overflows setTimeout(), which then fires immediately.
   return Math.min((2 * seconds * schedules + SLACK_S) * slowdown * 1000, 2 ** 31 - 1);
+}
+
+function capacityOf(isRealTime, cores) {
+  // A third busy process on two cores gains nothing, and brings every test 50% closer to its
+  // timeout.
+  return isRealTime ? cores + 1 : cores;
 }
 
 function factor(variable) {

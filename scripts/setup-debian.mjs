@@ -1,11 +1,14 @@
-// `npm run setup:debian [-- SUITE...]` installs the browsers and servers that the suites need. Run it as root.
+// `npm run setup:debian [-- PACKAGE... SUITE...]` installs the browsers and servers that those
+// tests need, or all of them. Run it as root.
 import { execFileSync } from 'node:child_process';
+import { programsOf, select } from './plan.mjs';
 import { findMissing } from './program.mjs';
-import { programsOf, SUITES } from './suites.mjs';
+import { SUITES } from './suites.mjs';
 
-const names = process.argv.slice(2);
-const suites = SUITES.filter(({ name }) => names.length === 0 || names.includes(name));
-const packages = (await findMissing(programsOf(suites))).flatMap((program) => program.packages);
+// .ci/run passes on its arguments, which can include the `--all` of `npm test`.
+const names = process.argv.slice(2).filter((name) => name !== '--all');
+const { selected } = select(SUITES, { all: names.length === 0, names });
+const packages = (await findMissing(programsOf(selected))).flatMap((program) => program.packages);
 if (packages.length > 0) {
   console.log(`Installing ${packages.join(', ')}`);
   aptGet('update');

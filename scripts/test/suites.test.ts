@@ -1,17 +1,26 @@
 import path from 'node:path';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { command } from '../command.mjs';
+import { PACKAGES, plan, select } from '../plan.mjs';
 import { Program } from '../program.mjs';
-import { limitMs, schedule } from '../schedule.mjs';
-import { PROJECTS, plan } from '../suites.mjs';
+import { estimateSeconds, limitMs, schedule } from '../schedule.mjs';
+import { PROJECTS, SUITES } from '../suites.mjs';
 import { tool } from '../workspace.mjs';
 import { files, root } from './source.ts';
 
-test('every test file runs in exactly one suite', async () => {
+/** Every test file and its suite, according to Vitest. */
+let inVitest: { suite: string; file: string }[];
+
+beforeAll(async () => {
   const args = [tool('vitest', 'vitest'), 'list', '--filesOnly'];
   const options = { cwd: root, limitMs: 60_000, quiet: true, env: { NO_COLOR: '1' } };
   const { output } = await command(process.execPath, args, options);
-  const listed = [...output.matchAll(/^\[[\w-]+\] (.+)$/gm)].map(([, file]) => file);
+  const lines = [...output.matchAll(/^\[([\w-]+)\] (.+)$/gm)];
+  inVitest = lines.map(([, suite = '', file = '']) => ({ suite, file }));
+});
+
+test('every test file runs in exactly one suite', () => {
+  const listed = inVitest.map(({ file }) => file);
   const inPlaywright = files.filter((file) => /^(demo|docs)\/e2e\/.*\.spec\.ts$/.test(file));
   expect([...listed, ...inPlaywright].sort()).toEqual(
     files.filter((file) => /\.(test|spec)\.[cm]?[jt]sx?$/.test(file)),
@@ -69,6 +78,63 @@ describe('suite selection', () => {
   });
 });
 
+describe('package selection', () => {
+  test.each(PACKAGES)('%s runs each of its test files once, and no others', (owner) => {
+    const { selected } = select(SUITES, { names: [owner] });
+    // Vitest runs the files of a project whose paths contain one of the filters.
+    const runs = selected.map(({ name, folders = [''] }) =>
+      inVitest
+        .filter(({ suite, file }) => suite === name && folders.some((part) => file.includes(part)))
+        .map(({ file }) => file),
+    );
+    expect(runs).not.toContainEqual([]);
+    expect(runs.flat().sort()).toEqual(
+      files.filter((file) => file.startsWith(`packages/${owner}/`) && file.endsWith('.test.ts')),
+    );
+  });
+
+  test('no suite has the name of a package', () => {
+    expect(SUITES.filter(({ name }) => PACKAGES.includes(name))).toEqual([]);
+  });
+
+  const absent = new Program({ name: 'doyen-absent', variable: 'DOYEN_ABSENT' });
+  const suites = [
+    { name: 'lint', isDefault: true, script: ['lint'] },
+    { name: 'fast', include: ['**/*.test.ts'] },
+    { name: 'external', include: ['**/browser/*.test.ts'], programs: [absent] },
+    { name: 'other', include: ['packages/yjs/**'] },
+  ].map((suite) => ({ ...suite, description: 'tests', seconds: 1 }));
+  const fast = { name: 'fast', folders: ['packages/react/'] };
+  const advice = { name: 'external', reason: absent.advice };
+
+  test('omits a suite that lacks a program, with advice', async () => {
+    expect(await plan(suites, { names: ['react'] })).toMatchObject({
+      runnable: [fast],
+      blocked: [],
+      omitted: [advice],
+    });
+  });
+
+  test('a missing program is a failure if its suite is named, or with --all', async () => {
+    expect((await plan(suites, { names: ['react', 'external'] })).blocked).toEqual([advice]);
+    expect((await plan(suites, { names: ['react'], all: true })).blocked).toEqual([advice]);
+  });
+
+  test('limits named suites to the package, except for scripts', () => {
+    const { selected } = select(suites, { names: ['react', 'fast', 'lint'] });
+    expect(selected).toEqual([suites[0], expect.objectContaining(fast)]);
+  });
+
+  test('combines several packages', () => {
+    const { selected } = select(suites, { names: ['react', 'room', 'fast'] });
+    expect(selected).toMatchObject([{ folders: ['packages/react/', 'packages/room/'] }]);
+  });
+
+  test('rejects a suite that has no tests of the package, and lists those that do', () => {
+    expect(() => select(suites, { names: ['react', 'other'] })).toThrow(/"other".*fast, external/);
+  });
+});
+
 describe('scheduling', () => {
   /** Returns when each suite starts, in virtual seconds, on three cores. */
   async function startTimes(suites: Record<string, Parameters<typeof schedule>[0][number]>) {
@@ -114,6 +180,18 @@ describe('scheduling', () => {
       c: 20,
       d: 20,
     });
+  });
+
+  test('the estimate adds up the phases, and more cores do not shorten a suite', () => {
+    const pair = { seconds: 10, workers: 2 };
+    const suites = [pair, pair, { seconds: 50, isRealTime: true }, { ...pair, isRealTime: true }];
+    expect([2, 16].map((cores) => estimateSeconds(suites, cores))).toEqual([70, 60]);
+  });
+
+  test('the estimate overlaps only suites that fit side by side', () => {
+    const single = { seconds: 10, isRealTime: true };
+    expect(estimateSeconds(Array(6).fill(single), 2)).toBe(20);
+    expect(estimateSeconds(Array(6).fill({ ...single, workers: 2 }), 2)).toBe(60);
   });
 
   test('extra schedules extend only the limits of randomized suites', () => {
