@@ -29,7 +29,7 @@ jobs:
         run: |
           for file in packages/*/package.json; do
             jq -e '.repository.url // "" | contains(env.GITHUB_REPOSITORY)' "$file" ||
-              { echo "::error file=$file::Set repository.url. See CONTRIBUTING.md."; exit 1; }
+              { echo "::error file=$file::Set repository.url. See docs/internals/RELEASING.md."; exit 1; }
           done
       - name: Check that no changesets are pending
         run: |

@@ -3,7 +3,7 @@ import ts from 'typescript-6';
 import { beforeAll, expect, test } from 'vitest';
 import { files, isCode, isProduct, lineCount, parse, place, read, visit } from './source.ts';
 
-// Enforces the conventions in CONTRIBUTING.md. Import rules are in .dependency-cruiser.mjs.
+// Enforces docs/internals/CONVENTIONS.md. Import rules are in .dependency-cruiser.mjs.
 
 const MAX_FUNCTION_LINES = 70;
 const MAX_FILE_LINES = 600;
