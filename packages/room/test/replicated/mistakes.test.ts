@@ -1,6 +1,5 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { replicated } from '../../src/replicated/index.ts';
-import { openAsRoom } from '../../src/replicated/open-as-room.ts';
 import { drive, MODES, type Mode, simulateMode } from './room.ts';
 
 afterEach(() => vi.restoreAllMocks());
@@ -66,7 +65,7 @@ test('R14b: names a missing field before it shows a saved copy', async () => {
   sim.crash('n2');
   sim.restart('n2');
   const state = open('n2', NEW);
-  openAsRoom(state, { isPublic: true, hasServer: false });
+  state.openAsRoom({ isPublic: true, hasServer: false });
   const logged = new Promise((resolve) =>
     state.subscribe(({ bids }) => bids ?? resolve([state.isReady, warnings()])),
   );

@@ -3,7 +3,6 @@ import { simulate } from '@doyen/core/testing';
 import { linkSiblingsLocally } from '../../../../test-support/simulated-links.ts';
 import { MemoryJournals } from '../../../core/src/store/memory-journal.ts';
 import { type ActionContext, replicated } from '../../src/replicated/index.ts';
-import { openAsRoom } from '../../src/replicated/open-as-room.ts';
 import { instancePrefixOf } from '../../src/replicated/protocol/users.ts';
 import { removeSignaling, requireLogins } from './logins.ts';
 import { drive } from './room.ts';
@@ -65,7 +64,7 @@ export function namedRoom(options: NamedRoomOptions = {}) {
         online: (_, __: undefined, call: ActionContext) => call.online,
       },
     });
-    if (!isServer) openAsRoom(state, { isPublic: true, hasServer, hasSignaling });
+    if (!isServer) state.openAsRoom({ isPublic: true, hasServer, hasSignaling });
     const undone: unknown[] = [];
     state.addEventListener('rollback', ({ calls, isTruncated }) =>
       undone.push(...calls.map(({ input }) => input), ...(isTruncated ? ['truncated'] : [])),

@@ -3,7 +3,6 @@ import { simulate } from '@doyen/core/testing';
 import { describe, expect, it } from 'vitest';
 import { MemoryJournals } from '../../../core/src/store/memory-journal.ts';
 import { type ActionContext, replicated } from '../../src/replicated/index.ts';
-import { openAsRoom } from '../../src/replicated/open-as-room.ts';
 import { headerOf, type Snapshot } from '../../src/replicated/protocol/snapshot.ts';
 import { drive } from './room.ts';
 import { codesOf, leaderOf, outcomeOf, range } from './story.ts';
@@ -52,7 +51,7 @@ function cinema({ hasSignaling = false } = {}) {
         host: () => id,
       },
     });
-    if (id !== SERVER_ID) openAsRoom(state, { isPublic: true, hasServer, hasSignaling });
+    if (id !== SERVER_ID) state.openAsRoom({ isPublic: true, hasServer, hasSignaling });
     const undone: unknown[] = [];
     state.addEventListener('rollback', ({ calls, isTruncated }) =>
       undone.push(...calls.map(({ input }) => input), ...(isTruncated ? ['truncated'] : [])),

@@ -4,7 +4,6 @@ import { describe, expect, it } from 'vitest';
 import { MemoryJournals } from '../../../core/src/store/memory-journal.ts';
 import type { SimHost } from '../../../core/src/testing/simulator/sim-host.ts';
 import { type ActionContext, replicated } from '../../src/replicated/index.ts';
-import { openAsRoom } from '../../src/replicated/open-as-room.ts';
 import { drive } from './room.ts';
 import { codesOf, MiB, range } from './story.ts';
 
@@ -69,7 +68,7 @@ async function office(hasServer: boolean, hasStore = false) {
       version: code.version,
       overwrite: ['count'],
     });
-    if (id !== SERVER_ID) openAsRoom(state, { isPublic: true, hasServer });
+    if (id !== SERVER_ID) state.openAsRoom({ isPublic: true, hasServer });
     const undone: unknown[] = [];
     state.addEventListener('rollback', ({ calls, isTruncated }) => {
       for (const { input, error } of calls)

@@ -1,7 +1,6 @@
 import { SERVER_ID } from '@doyen/core/internal';
 import type { SimNode } from '@doyen/core/testing';
 import type { ActionContext, ActionOptions } from '../../../src/replicated/index.ts';
-import { openAsRoom } from '../../../src/replicated/open-as-room.ts';
 import { noise } from '../noise.ts';
 import { hasTimer, idOfInput, Observer, type Receipt, timerOf } from './history.ts';
 import { interpose } from './interpose.ts';
@@ -58,7 +57,7 @@ export class Application {
     if (this.state) return;
     this.state = state;
     if (this.#world.has('server') && !this.isServer)
-      openAsRoom(state, { isPublic: true, hasServer: true });
+      state.openAsRoom({ isPublic: true, hasServer: true });
     state.addEventListener('rollback', (event) => {
       const calls = event.calls.map(({ input, fate }) => `${idOfInput(String(input))} ${fate}`);
       const { sim, trace } = this.#world;
