@@ -32,6 +32,16 @@ for (const config of configs) {
 if (process.exitCode && !isUpdate) {
   console.error('If the API change is intended, run `npm run api:update` and commit the reports.');
 }
+for (const config of configs) checkImports(config);
+
+/** No report describes an internal entry point, so a change to its types would go unnoticed. */
+function checkImports({ reportFilePath, reportTempFilePath }) {
+  const report = readFileSync(reportTempFilePath, 'utf8');
+  for (const line of report.match(/^import .*\/internal';$/gm) ?? []) {
+    console.error(`${reportFilePath}: ${line} Export this name from a public entry point instead.`);
+    process.exitCode = 1;
+  }
+}
 
 function checkObsoleteReports(folder) {
   for (const name of readdirSync(folder).filter((file) => file.endsWith('.api.md'))) {
