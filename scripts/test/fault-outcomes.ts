@@ -86,27 +86,27 @@ export const NODE_FAULTS: Record<Exclude<FaultCode, `${string}:${string}`>, Outc
     'H15: an event that a tab cannot deserialize is a gap in that tab only',
   ),
   'timer-failed': recovers(
-    'core/test/replicated/timers.test.ts',
+    'room/test/replicated/timers.test.ts',
     'R10: timers run in order for their caller, and one that throws is reported once',
   ),
   'migration-failed': fails(
-    'core/test/replicated/versions.test.ts',
+    'room/test/replicated/versions.test.ts',
     'R14: a failed migration changes nothing and can be fixed (%s)',
   ),
   'awaiting-server': recovers(
-    'core/test/replicated/server.test.ts',
+    'room/test/replicated/server.test.ts',
     'D22a: newcomers wait for the server, say why, and enter when it returns',
   ),
   'members-untrusted': recovers(
-    'core/test/replicated/named-users.test.ts',
+    'room/test/replicated/named-users.test.ts',
     'D30: a page with signaling reports a server that does not trust it, until that is corrected',
   ),
   'copy-too-large': recovers(
-    'core/test/replicated/server-load.test.ts',
+    'room/test/replicated/server-load.test.ts',
     'D23a: a copy that is too large is reported on both sides, and its calls are replayed',
   ),
   'outdated-version': recovers(
-    'core/test/replicated/versions.test.ts',
+    'room/test/replicated/versions.test.ts',
     'R14: a rolled-back deploy leaves the state intact for the next one',
   ),
   'no-web-locks': recovers(
