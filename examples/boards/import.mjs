@@ -1,3 +1,3 @@
-import { importServer } from '../serve.mjs';
+import { importServer } from '../common/serve.mjs';
 
 await importServer('boards', 'server/import.ts');

@@ -1,4 +1,4 @@
-import { importServer, servePages } from '../serve.mjs';
+import { importServer, servePages } from '../common/serve.mjs';
 
 const { app, server, listen, DATA_DIR } = await importServer('boards');
 // In production, serve the output of `vite build` with express.static() instead.

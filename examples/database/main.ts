@@ -1,4 +1,4 @@
-import { attempt, element, listItem, showStatus } from '../page.ts';
+import { attempt, element, listItem, showStatus } from '../common/page.ts';
 import { database, db, live } from './database.ts';
 import { credit, transfer } from './transfer.ts';
 

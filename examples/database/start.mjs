@@ -1,3 +1,3 @@
-import { serveForever } from '../serve.mjs';
+import { serveForever } from '../common/serve.mjs';
 
 await serveForever('database');

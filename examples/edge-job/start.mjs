@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { prepare } from '../serve.mjs';
+import { prepare } from '../common/serve.mjs';
 import { startPlatform } from './platform.mjs';
 
 await prepare();

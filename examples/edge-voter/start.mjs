@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
-import { importServer, serve } from '../serve.mjs';
+import { importServer, serve } from '../common/serve.mjs';
 import { startPlatform } from './platform.mjs';
 
 const { local } = await serve('edge-voter', await importServer('edge-voter'));

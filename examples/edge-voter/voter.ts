@@ -2,7 +2,7 @@ import { combine, join } from '@doyen/core';
 import { indexedDbStore } from '@doyen/core/store';
 import { websocket } from '@doyen/core/websocket';
 import { webrtc } from '@doyen/webrtc';
-import { attempt, element, listItem } from '../page.ts';
+import { attempt, element, listItem } from '../common/page.ts';
 import { openTickets, VOTERS } from './tickets.js';
 
 const query = new URLSearchParams(location.search);

@@ -1,4 +1,4 @@
-import { element, listItem, showGap, showLogin, showStatus, user } from '../page.ts';
+import { element, listItem, showGap, showLogin, showStatus, user } from '../common/page.ts';
 import { feed } from './feed.ts';
 
 feed(user).subscribe(showStatus);

@@ -1,7 +1,7 @@
 import { QueryClient, QueryClientProvider } from '@tanstack/react-query';
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
-import { attempt, element, showLogin, showStatus, user } from '../page.ts';
+import { attempt, element, showLogin, showStatus, user } from '../common/page.ts';
 import { graphql } from './graphql.ts';
 import { useMessages } from './use-messages.ts';
 

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { buildSchema } from 'graphql/index.js';
 import { useServer as serveGraphql } from 'graphql-ws/use/ws';
 import { WebSocketServer } from 'ws';
-import { ChatRoom } from '../chat-room.ts';
+import { ChatRoom } from '../common/chat-room.ts';
 
 const schema = buildSchema(`
   type Message { seq: Int!, text: String! }

@@ -1,4 +1,4 @@
-import { attempt, element, showStatus } from '../page.ts';
+import { attempt, element, showStatus } from '../common/page.ts';
 import { fetchWithLogin, login } from './login.ts';
 
 async function ask(): Promise<string> {

@@ -1,4 +1,4 @@
-import { importServer, serveForever } from '../serve.mjs';
+import { importServer, serveForever } from '../common/serve.mjs';
 
 const { LoginServer } = await importServer('login');
 await serveForever('login', new LoginServer());

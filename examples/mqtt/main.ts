@@ -1,4 +1,12 @@
-import { attempt, element, listItem, showGap, showLogin, showStatus, user } from '../page.ts';
+import {
+  attempt,
+  element,
+  listItem,
+  showGap,
+  showLogin,
+  showStatus,
+  user,
+} from '../common/page.ts';
 import { broker, follow } from './broker.ts';
 
 const topic = new URLSearchParams(location.search).get('topic') ?? 'general';

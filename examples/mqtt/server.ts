@@ -1,7 +1,7 @@
 import type { Server } from 'node:http';
 import { Aedes, type AedesPublishPacket, type AuthenticateError } from 'aedes';
 import { createWebSocketStream, WebSocketServer } from 'ws';
-import { ChatRoom } from '../chat-room.ts';
+import { ChatRoom } from '../common/chat-room.ts';
 
 /** Starts an MQTT broker, which keeps its sessions in memory and relays the room's messages. */
 export async function startBroker(room: ChatRoom): Promise<Aedes> {

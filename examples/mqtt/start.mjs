@@ -1,4 +1,4 @@
-import { importServer, serveForever } from '../serve.mjs';
+import { importServer, serveForever } from '../common/serve.mjs';
 
 const { createBackend } = await importServer('mqtt');
 await serveForever('mqtt', createBackend());

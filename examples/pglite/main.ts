@@ -1,4 +1,4 @@
-import { attempt, element, listItem, showStatus } from '../page.ts';
+import { attempt, element, listItem, showStatus } from '../common/page.ts';
 import { pay } from './pay.ts';
 import { live, postgres, query, transaction } from './pglite.ts';
 import type { Account } from './tables.ts';

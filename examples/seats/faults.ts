@@ -1,6 +1,6 @@
 // The buttons that break things. An application needs none of this.
 import type { DoyenNode } from '@doyen/core';
-import { element } from '../page.ts';
+import { element } from '../common/page.ts';
 import { network } from './offline-switch.ts';
 
 export function addFaultButtons(node: DoyenNode): void {

@@ -1,3 +1,3 @@
-import { importServer, serveForever } from '../serve.mjs';
+import { importServer, serveForever } from '../common/serve.mjs';
 
 await serveForever('seats', await importServer('seats'));

@@ -1,6 +1,6 @@
 import type { DoyenNode } from '@doyen/core';
 import type { Replicated } from '@doyen/room/replicated';
-import { attempt, element } from '../page.ts';
+import { attempt, element } from '../common/page.ts';
 import type { Booking } from './seats.ts';
 
 const SEATS = [...'ABCD'].flatMap((row) => [...'123456'].map((column) => row + column));

@@ -1,5 +1,5 @@
-import { showChat, topic } from '../chat-page.ts';
-import { element, listItem, user } from '../page.ts';
+import { showChat, topic } from '../common/chat-page.ts';
+import { element, listItem, user } from '../common/page.ts';
 import { chat, follow } from './chat.ts';
 
 showChat(chat(user));

@@ -1,6 +1,6 @@
 import type { Server as HttpServer } from 'node:http';
 import { Server, type Socket } from 'socket.io';
-import { ChatRoom, type Draft } from '../chat-room.ts';
+import { ChatRoom, type Draft } from '../common/chat-room.ts';
 
 /** An ordinary socket.io server: a connection is in a room or not, and nothing is replayed. */
 export function createBackend(room = new ChatRoom()) {

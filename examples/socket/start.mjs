@@ -1,4 +1,4 @@
-import { importServer, serveForever } from '../serve.mjs';
+import { importServer, serveForever } from '../common/serve.mjs';
 
 const { createBackend } = await importServer('socket');
 await serveForever('socket', createBackend());

@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { ChatRoom } from '../chat-room.ts';
+import { ChatRoom } from '../common/chat-room.ts';
 import type { SocketExample } from './socket-examples.ts';
 
 type App = Pick<SocketExample, 'html' | 'script' | 'plain' | 'createBackend'>;

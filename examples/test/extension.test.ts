@@ -9,7 +9,7 @@ import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { chromiumOptions } from '../../scripts/chromium-options.mjs';
 import { Site } from '../../test-support/site.ts';
 import { readSnippet } from '../../test-support/snippet.mjs';
-import { PATIENTLY } from '../tabs.ts';
+import { PATIENTLY } from '../common/tabs.ts';
 
 const SNIPPET = readSnippet('docs/guide/lifecycle.md', 'chrome.storage');
 /** A content script has its own globals, so the test talks to it through the DOM. */

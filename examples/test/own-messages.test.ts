@@ -4,7 +4,7 @@ import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { headlessOptions } from '../../scripts/chromium-options.mjs';
 import { readSnippet } from '../../test-support/snippet.mjs';
-import { PATIENTLY, Tabs } from '../tabs.ts';
+import { PATIENTLY, Tabs } from '../common/tabs.ts';
 import { Deployment } from './deployment.ts';
 import { SOCKET_EXAMPLES, type SocketExample } from './socket-examples.ts';
 

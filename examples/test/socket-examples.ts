@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { RequestListener, Server } from 'node:http';
 import { WebSocketServer } from 'ws';
 import { readSnippet } from '../../test-support/snippet.mjs';
-import type { ChatRoom } from '../chat-room.ts';
+import type { ChatRoom } from '../common/chat-room.ts';
 import { createBackend as eventSource } from '../event-source/server.ts';
 import { createBackend as graphql } from '../graphql/server.ts';
 import { createBackend as mqtt, startBroker } from '../mqtt/server.ts';
@@ -33,7 +33,7 @@ export interface SocketExample {
 
 const SNIPPET_PAGE = '<p id="status"></p><ul><li></li></ul>';
 const SNIPPET_SCOPE = `
-  import { showStatus } from '../page.ts';
+  import { showStatus } from '../common/page.ts';
   const url = location.origin.replace('http', 'ws');
   const button = document.createElement('button');
   globalThis.gaps = 0;

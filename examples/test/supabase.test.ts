@@ -8,7 +8,7 @@ import type { Page } from 'playwright-core';
 import { afterAll, expect, it } from 'vitest';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { readSnippet } from '../../test-support/snippet.mjs';
-import { PATIENTLY, Tabs } from '../tabs.ts';
+import { PATIENTLY, Tabs } from '../common/tabs.ts';
 
 const SCOPE = `
   const [url, anonKey] = [location.origin, 'anon'];

@@ -3,8 +3,8 @@ import { chromium } from 'playwright-core';
 import { afterAll, it } from 'vitest';
 import { headlessOptions } from '../../scripts/chromium-options.mjs';
 import { readSnippet } from '../../test-support/snippet.mjs';
+import { PATIENTLY } from '../common/tabs.ts';
 import { LoginServer } from '../login/server.ts';
-import { PATIENTLY } from '../tabs.ts';
 import { Deployment } from './deployment.ts';
 
 const browser = await chromium.launch(headlessOptions());

@@ -1,5 +1,5 @@
-import { showChat, topic } from '../chat-page.ts';
-import { attempt, element, listItem, user } from '../page.ts';
+import { showChat, topic } from '../common/chat-page.ts';
+import { attempt, element, listItem, user } from '../common/page.ts';
 import { chat, messages } from './chat.ts';
 
 showChat(chat(user));

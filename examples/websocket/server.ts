@@ -1,6 +1,6 @@
 import type { Server } from 'node:http';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { ChatRoom } from '../chat-room.ts';
+import { ChatRoom } from '../common/chat-room.ts';
 
 export function createBackend(room = new ChatRoom()) {
   const sockets = new WebSocketServer({ noServer: true });

@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { startWorkerd } from '../../../scripts/workerd.mjs';
 import { launchHeadless } from '../../../test-support/browsers/chromium-fixture.ts';
 import { openSite } from '../../../test-support/site.ts';
-import { PATIENTLY } from '../../tabs.ts';
+import { PATIENTLY } from '../../common/tabs.ts';
 
 const WORKER = `
   import { durableRoom, handleRoom } from '@doyen/room/cloudflare';

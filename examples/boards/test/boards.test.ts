@@ -10,7 +10,7 @@ import { headlessOptions } from '../../../scripts/chromium-options.mjs';
 import { root } from '../../../scripts/workspace.mjs';
 import { startPostgres } from '../../../test-support/brokers/postgres.mjs';
 import { forgePresence, MALFORMED_PRESENCES, roomOf } from '../../board/test/modified-page.ts';
-import { PATIENTLY } from '../../tabs.ts';
+import { PATIENTLY } from '../../common/tabs.ts';
 
 const GONE = 'This board has been deleted, or is not shared with you';
 /** A test starts the example up to three times. */

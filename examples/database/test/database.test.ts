@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeEach, expect, it } from 'vitest';
-import { serve } from '../../serve.mjs';
-import { FAULTS, PATIENTLY, Tabs } from '../../tabs.ts';
+import { serve } from '../../common/serve.mjs';
+import { FAULTS, PATIENTLY, Tabs } from '../../common/tabs.ts';
 
 declare const db: typeof import('../database.ts').db;
 declare const credit: typeof import('../transfer.ts').credit;

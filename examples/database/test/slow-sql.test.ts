@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { launchHeadless } from '../../../test-support/browsers/chromium-fixture.ts';
-import { serve } from '../../serve.mjs';
+import { serve } from '../../common/serve.mjs';
 
 declare const db: typeof import('../database.ts').db;
 

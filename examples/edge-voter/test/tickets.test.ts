@@ -7,7 +7,7 @@ import { chromium, type Page } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
 import { headlessOptions } from '../../../scripts/chromium-options.mjs';
 import { openSite } from '../../../test-support/site.ts';
-import { PATIENTLY } from '../../tabs.ts';
+import { PATIENTLY } from '../../common/tabs.ts';
 import { startPlatform } from '../platform.mjs';
 
 const secret = createSecret();

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { chromium, type Page } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
 import { headlessOptions } from '../../../scripts/chromium-options.mjs';
-import { PATIENTLY } from '../../tabs.ts';
+import { PATIENTLY } from '../../common/tabs.ts';
 import { startPlatform } from '../platform.mjs';
 
 const sees = (page: Page, text: string) =>

@@ -3,8 +3,8 @@ import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
-import { serve } from '../../serve.mjs';
-import { PATIENTLY, Tabs } from '../../tabs.ts';
+import { serve } from '../../common/serve.mjs';
+import { PATIENTLY, Tabs } from '../../common/tabs.ts';
 import { createBackend } from '../server.ts';
 
 const external = Object.values(networkInterfaces())

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { ChatRoom } from '../../chat-room.ts';
-import { importServer, serve } from '../../serve.mjs';
-import { PATIENTLY, Tabs } from '../../tabs.ts';
+import { ChatRoom } from '../../common/chat-room.ts';
+import { importServer, serve } from '../../common/serve.mjs';
+import { PATIENTLY, Tabs } from '../../common/tabs.ts';
 
 // Unless its client is disposed of, graphql-ws reconnects after a normal closure whatever its options.
 it("a follower's mutation reaches every tab, before and after a normal closure", async () => {

@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { afterAll, expect, it } from 'vitest';
-import { serve } from '../../serve.mjs';
-import { FAULTS, Tabs } from '../../tabs.ts';
+import { serve } from '../../common/serve.mjs';
+import { FAULTS, Tabs } from '../../common/tabs.ts';
 import { LoginServer } from '../server.ts';
 
 const server = new LoginServer({ lifeMs: Infinity });

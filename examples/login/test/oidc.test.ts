@@ -6,7 +6,7 @@ import { chromium, type Page } from 'playwright-core';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { headlessOptions } from '../../../scripts/chromium-options.mjs';
 import { readSnippet } from '../../../test-support/snippet.mjs';
-import { PATIENTLY, Tabs } from '../../tabs.ts';
+import { PATIENTLY, Tabs } from '../../common/tabs.ts';
 import { Deployment } from '../../test/deployment.ts';
 
 const SNIPPET = readSnippet('docs/guide/token-refresh.md', 'UserManager');
@@ -22,7 +22,7 @@ afterAll(() => browser.close());
 async function openTabs(snippet: string, handle: RequestListener) {
   const script = `
     import { User } from 'oidc-client-ts';
-    import { showStatus } from '../page.ts';
+    import { showStatus } from '../common/page.ts';
     const metadata = { token_endpoint: '/api/token' };
     const settings = { authority: location.origin, client_id: 'app', metadata };
     ${snippet}${RECIPE}

@@ -3,7 +3,7 @@ import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { launchHeadless } from '../../../test-support/browsers/chromium-fixture.ts';
 import { openSite, type Site } from '../../../test-support/site.ts';
-import { PATIENTLY } from '../../tabs.ts';
+import { PATIENTLY } from '../../common/tabs.ts';
 import type { Key } from './page.ts';
 
 let site: Site;

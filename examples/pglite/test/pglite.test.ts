@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeEach, expect, it } from 'vitest';
-import { serve } from '../../serve.mjs';
-import { FAULTS, PATIENTLY, Tabs } from '../../tabs.ts';
+import { serve } from '../../common/serve.mjs';
+import { FAULTS, PATIENTLY, Tabs } from '../../common/tabs.ts';
 import { CREDIT } from '../pay.ts';
 import type { Account } from '../tables.ts';
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { expect, vi } from 'vitest';
 import { bundleApp, Site } from '../../../test-support/site.ts';
-import { PATIENTLY } from '../../tabs.ts';
+import { PATIENTLY } from '../../common/tabs.ts';
 import type { Customer, Report } from './page.ts';
 
 declare const customer: Customer;

@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { importServer, serve } from '../../serve.mjs';
-import { PATIENTLY, Tabs } from '../../tabs.ts';
+import { importServer, serve } from '../../common/serve.mjs';
+import { PATIENTLY, Tabs } from '../../common/tabs.ts';
 
 describe('seat booking in the tabs of one browser', () => {
   let site: Awaited<ReturnType<typeof serve>>;

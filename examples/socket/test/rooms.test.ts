@@ -2,9 +2,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { ChatRoom } from '../../chat-room.ts';
-import { serve } from '../../serve.mjs';
-import { FAULTS, PATIENTLY, Tabs } from '../../tabs.ts';
+import { ChatRoom } from '../../common/chat-room.ts';
+import { serve } from '../../common/serve.mjs';
+import { FAULTS, PATIENTLY, Tabs } from '../../common/tabs.ts';
 import { createBackend } from '../server.ts';
 import { subscriptionsOf } from './subscriptions.ts';
 

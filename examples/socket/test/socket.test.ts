@@ -1,9 +1,9 @@
 import type { Page } from 'playwright-core';
 import { io } from 'socket.io-client';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
-import { ChatRoom } from '../../chat-room.ts';
-import { serve } from '../../serve.mjs';
-import { FAULTS, PATIENTLY, Tabs } from '../../tabs.ts';
+import { ChatRoom } from '../../common/chat-room.ts';
+import { serve } from '../../common/serve.mjs';
+import { FAULTS, PATIENTLY, Tabs } from '../../common/tabs.ts';
 import { createBackend } from '../server.ts';
 import { subscriptionsOf } from './subscriptions.ts';
 

@@ -1,8 +1,8 @@
 import type { Page } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
-import { ChatRoom } from '../../chat-room.ts';
-import { serve } from '../../serve.mjs';
-import { PATIENTLY, Tabs } from '../../tabs.ts';
+import { ChatRoom } from '../../common/chat-room.ts';
+import { serve } from '../../common/serve.mjs';
+import { PATIENTLY, Tabs } from '../../common/tabs.ts';
 import { createBackend } from '../server.ts';
 
 it('each tab sends and receives on its own topic, and unsubscribes when it closes', async () => {
