@@ -2,7 +2,7 @@ import { startDemo } from '../server.mjs';
 import { expectAccessible } from './accessibility.ts';
 import { type DatabaseTab, expect, splitTabs, test } from './database-tab.ts';
 
-/** How successive leaders fail. examples/database tests the same faults in more depth. */
+/** How successive leaders fail. examples/sqlite tests the same faults in more depth. */
 const ENDS = ['close', 'crash', 'hang', 'close'];
 
 test('each of 200 rows is inserted exactly once while leaders close, crash or hang', async ({

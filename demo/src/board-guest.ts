@@ -1,4 +1,4 @@
-import { mount } from '../../examples/board/main.tsx';
+import { mount } from '../../examples/react-flow/main.tsx';
 import { socketUrl } from './address.ts';
 import { byId } from './view/element.ts';
 

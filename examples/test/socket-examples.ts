@@ -7,7 +7,7 @@ import { createBackend as eventSource } from '../event-source/server.ts';
 import { createBackend as graphql } from '../graphql/server.ts';
 import { createBackend as mqtt, startBroker } from '../mqtt/server.ts';
 import { recordDeliveries } from '../mqtt/test/record-deliveries.ts';
-import { createBackend as socketIo } from '../socket/server.ts';
+import { createBackend as socketIo } from '../socket-io/server.ts';
 import { createBackend as webSocket } from '../websocket/server.ts';
 
 export interface SocketExample {
@@ -57,7 +57,7 @@ export const SOCKET_EXAMPLES: readonly SocketExample[] = [
     createBackend: webSocket,
     rejection: { code: 4401, reason: 'Unauthorized' },
   },
-  { ...app('socket', 'chat'), createBackend: socketIo, rejection: { message: 'Unauthorized' } },
+  { ...app('socket-io', 'chat'), createBackend: socketIo, rejection: { message: 'Unauthorized' } },
   { ...app('graphql', 'graphql'), createBackend: graphql, rejection: { code: 4403 } },
   {
     ...app('event-source', 'feed'),

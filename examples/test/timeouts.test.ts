@@ -4,7 +4,7 @@ import { afterAll, it } from 'vitest';
 import { headlessOptions } from '../../scripts/chromium-options.mjs';
 import { readSnippet } from '../../test-support/snippet.mjs';
 import { PATIENTLY } from '../common/tabs.ts';
-import { LoginServer } from '../login/server.ts';
+import { LoginServer } from '../token-refresh/server.ts';
 import { Deployment } from './deployment.ts';
 
 const browser = await chromium.launch(headlessOptions());
@@ -15,7 +15,7 @@ it.concurrent('a token refresh that hangs does not block a later tab', async (te
   let requests = 0;
   const server = await Deployment.open({
     html: '<p id="status"></p><p id="answer"></p><p id="error"></p>',
-    script: "import '../login/main.ts';",
+    script: "import '../token-refresh/main.ts';",
     createBackend: () => ({ handle: (...args) => requests++ > 0 && handle(...args) }),
   });
   test.onTestFinished(() => server.close());

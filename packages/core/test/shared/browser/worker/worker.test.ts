@@ -81,7 +81,7 @@ describe.runIf(process.platform === 'linux').each([
     site = await serve((event) => events.push(event));
   });
 
-  // In Chromium, examples/database runs this with real SQLite.
+  // In Chromium, examples/sqlite runs this with real SQLite.
   if (name !== 'Chromium') {
     it('H7, H8: an 8 s migration and a 6 s query each run once with default options', async () => {
       const url = `${site.origin}/?key=migration`;

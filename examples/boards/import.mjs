@@ -1,3 +1,0 @@
-import { importServer } from '../common/serve.mjs';
-
-await importServer('boards', 'server/import.ts');

@@ -1,3 +1,0 @@
-import { serveForever } from '../common/serve.mjs';
-
-await serveForever('database');

@@ -1,0 +1,3 @@
+import { importServer } from '../common/serve.mjs';
+
+await importServer('express-rooms', 'server/import.ts');

@@ -1,4 +1,0 @@
-import { importServer, serveForever } from '../common/serve.mjs';
-
-const { createBackend } = await importServer('socket');
-await serveForever('socket', createBackend());

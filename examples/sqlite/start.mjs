@@ -1,0 +1,3 @@
+import { serveForever } from '../common/serve.mjs';
+
+await serveForever('sqlite');

@@ -1,0 +1,92 @@
+import type { Page } from 'playwright-core';
+import { afterAll, beforeEach, expect, it } from 'vitest';
+import { serve } from '../../common/serve.mjs';
+import { FAULTS, PATIENTLY, Tabs } from '../../common/tabs.ts';
+
+declare const db: typeof import('../database.ts').db;
+declare const credit: typeof import('../transfer.ts').credit;
+declare const transfer: typeof import('../transfer.ts').transfer;
+
+const site = await serve('sqlite', { port: 0 });
+const tabs = await Tabs.launch(String(site.local[0]));
+afterAll(async () => {
+  await tabs.close();
+  await site.close();
+});
+
+let leader: Page;
+let caller: Page;
+let other: Page;
+beforeEach(async () => {
+  [leader, caller, other] = await tabs.trio();
+  // Not the initial balances, so that a lost database would show.
+  await other.evaluate(async () => {
+    await db.updateTable('account').set({ balance: 50 }).execute();
+  });
+  await expectBalances(other, 50, 50);
+});
+
+/** Reads the page's live query. */
+const expectBalances = (page: Page, ada: number, bob: number) =>
+  expect
+    .poll(() => page.locator('li').allTextContents(), PATIENTLY)
+    .toEqual([`Ada: ${ada}`, `Bob: ${bob}`]);
+
+/** Debits Ada in a transaction. The returned function credits Bob and commits. */
+async function beginTransfer(page: Page) {
+  const handle = await page.evaluateHandle(async () => {
+    const trx = await db.startTransaction().execute();
+    await credit(trx, 'Ada', -10);
+    return async () => {
+      await credit(trx, 'Bob', 10);
+      await trx.commit().execute();
+      return 'committed';
+    };
+  });
+  return () => handle.evaluate((finish) => finish().catch(({ code }) => code));
+}
+
+it('a transfer reaches every live query, and an overdraft rolls back', async () => {
+  await expect(caller.evaluate(() => transfer('Ada', 'Bob', 51))).rejects.toThrow('CHECK');
+  await caller.click('#pay-bob');
+  for (const page of [leader, caller, other]) await expectBalances(page, 40, 60);
+});
+
+it('other tabs do not see an open transaction', async () => {
+  const finish = await beginTransfer(caller);
+  const read = other.evaluate(() => db.selectFrom('account').select('balance').execute());
+  await other.waitForTimeout(300);
+  await expectBalances(other, 50, 50);
+  expect(await finish()).toBe('committed');
+  expect(await read).toEqual([{ balance: 40 }, { balance: 60 }]);
+});
+
+it.each(FAULTS)('a transaction rolls back when the leader %s midway', async (fault) => {
+  const finish = await beginTransfer(caller);
+  const waiting = other.evaluate(() => transfer('Ada', 'Bob', 1));
+  const recover = await tabs.inject(fault, leader);
+  await waiting;
+  expect(await finish()).toBe('interrupted');
+  for (const page of [caller, other]) await expectBalances(page, 49, 51);
+  await recover();
+});
+
+it.each(FAULTS)('only its own writes roll back when a caller %s', async (fault) => {
+  await beginTransfer(caller);
+  const waiting = other.evaluate(() => credit(db, 'Bob', 1));
+  const recover = await tabs.inject(fault, caller);
+  await waiting;
+  await expectBalances(leader, 50, 51);
+  await recover();
+});
+
+it('each transfer applies exactly once when the leader closes during a burst', async () => {
+  const burst = await caller.evaluateHandle(async () => {
+    const transfers = Array.from({ length: 40 }, () => transfer('Ada', 'Bob', 1));
+    await Promise.race(transfers);
+    return transfers;
+  });
+  await leader.close();
+  await burst.evaluate((transfers) => Promise.all(transfers));
+  await expectBalances(other, 10, 90);
+});
