@@ -1,4 +1,5 @@
-// The page of the WebSocket and socket.io chats, apart from its list.
+// The status line and the form of the WebSocket and socket.io chats. Each chat renders its own list
+// of messages.
 import type { Draft } from './chat-room.ts';
 import { attempt, element, showLogin, showStatus } from './page.ts';
 

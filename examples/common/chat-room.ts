@@ -19,7 +19,7 @@ export interface Cursor {
 
 /** Stands in for the database and login behind each chat server. It knows nothing about tabs. */
 export class ChatRoom {
-  /** Whose login the cookie is. */
+  /** The user who is currently logged in. */
   user = 'ada';
   /** Whether the user may read a topic, and post to it. */
   mayRead = async (_topic: string) => true;
@@ -38,7 +38,9 @@ export class ChatRoom {
     for (const reader of this.#readers) if (reader.topic === topic) reader.deliver(message);
   }
 
-  /** Delivers the messages after a cursor and then new ones, until the returned function is called. */
+  /**
+   * Delivers the messages after a cursor and then new ones, until the returned function is called.
+   */
   subscribe(cursor: Cursor, deliver: (message: Message) => void): () => void {
     for (const message of this.read(cursor)) deliver(message);
     const reader = { topic: cursor.topic, deliver };
@@ -46,7 +48,9 @@ export class ChatRoom {
     return () => this.#readers.delete(reader);
   }
 
-  /** Rejects new connections until their browser logs in. Before the first call, anyone may connect. */
+  /**
+   * Rejects new connections until their browser logs in. Before the first call, anyone may connect.
+   */
   expireToken(): void {
     this.#token = randomUUID();
   }

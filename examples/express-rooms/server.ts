@@ -15,9 +15,16 @@ import { login, loginFromCookie } from './server/login.ts';
 // The rooms get a pool of their own, so that a slow query on the list cannot hold them up.
 const createPool = () =>
   new pg.Pool({ connectionString: DATABASE_URL, connectionTimeoutMillis: 5000 });
-const list = await (DATABASE_URL
-  ? listInPostgres(createPool().on('error', console.error)) // or a lost connection would end the process
-  : listInFile(path.join(DATA_DIR, 'boards.json')));
+
+function openList() {
+  if (!DATABASE_URL) return listInFile(path.join(DATA_DIR, 'boards.json'));
+  const pool = createPool();
+  // Without a listener, the error from a lost connection would crash the process.
+  pool.on('error', console.error);
+  return listInPostgres(pool);
+}
+
+const list = await openList();
 
 const rooms = createRoomServer({
   ...definition,
@@ -25,17 +32,20 @@ const rooms = createRoomServer({
   async authorize({ cluster, headers, token }) {
     const board = cluster && (await list.find(cluster));
     if (!board) return false;
-    if (token) return isServiceToken(token) && { user: BACKEND };
+    if (token) return isServiceToken(token) ? { user: BACKEND } : false;
     const visitor = loginFromCookie(headers.get('cookie'));
     return visitor && board.members.includes(visitor.user) ? visitor : false;
   },
-  onChange: ({ cluster, value }) => cluster && list.setTitle(cluster, value.title),
-  // Both fields are undefined for an error that is not one board's, such as a database outage.
+  async onChange({ cluster, value }) {
+    if (cluster) await list.setTitle(cluster, value.title);
+  },
+  // `room` and `cluster` are undefined if the error affects every board, as in a database outage.
   onError: (error, { room, cluster }) => console.error({ board: cluster, room }, error),
 });
 
 export const app: Express = express();
-// If this asked the database, an outage would get every instance restarted.
+// The health check does not query the database. If it did, a database outage would make the
+// platform restart every instance.
 app.get('/healthz', (_, response) => void response.sendStatus(200));
 app.use('/api', express.json(), login);
 
@@ -52,8 +62,12 @@ app.get('/api/boards', async (_, response) => {
 
 app.post('/api/boards', async (request, response) => {
   const title = request.body?.title;
-  if (!isTitle(title)) return void response.sendStatus(400);
-  // An unused room adopts any visitor's copy, roles included. So it has no members until its first call.
+  if (!isTitle(title)) {
+    response.sendStatus(400);
+    return;
+  }
+  // Until its first action, a room adopts any visitor's saved copy, so a modified page could choose
+  // the owner. The board therefore admits no members until the backend has created it.
   const board = { id: randomUUID(), title, owner: response.locals['user'], members: [] };
   await list.insert(board);
   await createBoard(roomsUrl(), board);
@@ -63,14 +77,20 @@ app.post('/api/boards', async (request, response) => {
 
 app.post('/api/boards/:id/viewers', ownerOnly, async (request, response) => {
   const user = request.body?.user;
-  if (!USERS.includes(user)) return void response.sendStatus(400);
+  if (!USERS.includes(user)) {
+    response.sendStatus(400);
+    return;
+  }
   await list.addMember(request.params.id, user);
   response.sendStatus(204);
 });
 
 app.post('/api/boards/:id/cards', ownerOnly, async (request, response) => {
   const title = request.body?.title;
-  if (!isTitle(title)) return void response.sendStatus(400);
+  if (!isTitle(title)) {
+    response.sendStatus(400);
+    return;
+  }
   await addCard(roomsUrl(), request.params.id, title);
   response.sendStatus(204);
 });

@@ -8,12 +8,12 @@ chat(user).subscribe(({ value }) => {
 });
 
 const list = element('#list');
-/** A message can be both in the history and among the new ones. */
+/** The `seq` of each message in the list. A message can arrive both live and in the history. */
 const shown = new Set<number>();
 follow(user, topic, (messages) => {
   for (const { seq, text } of messages.filter((message) => !shown.has(message.seq))) {
     shown.add(seq);
-    // The history can arrive after newer messages.
+    // The history can arrive after newer messages, so search backward for where this one belongs.
     let previous = list.lastElementChild as HTMLElement | null;
     while (previous && Number(previous.dataset['seq']) > seq)
       previous = previous.previousElementSibling as HTMLElement | null;

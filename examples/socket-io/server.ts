@@ -2,12 +2,15 @@ import type { Server as HttpServer } from 'node:http';
 import { Server, type Socket } from 'socket.io';
 import { ChatRoom, type Draft } from '../common/chat-room.ts';
 
-/** An ordinary socket.io server: a connection is in a room or not, and nothing is replayed. */
+/**
+ * An ordinary socket.io server with rooms. It does not replay the messages that a client missed.
+ */
 export function createBackend(room = new ChatRoom()) {
   const io = new Server({
     destroyUpgrade: false, // Vite has its own WebSocket on the same port
     serveClient: false,
-    pingInterval: 10_000, // clients give up after these two together, which by default is 45 s
+    // A client detects a dead connection after the sum of these two, which is 45 s by default.
+    pingInterval: 10_000,
     pingTimeout: 10_000,
   });
   io.use(({ handshake }, next) =>
@@ -15,7 +18,7 @@ export function createBackend(room = new ChatRoom()) {
   );
   io.on('connection', (socket) => serve(socket, room));
   announceMembers(io);
-  // `socket.to()` would skip the sender, which is every tab of the sender's browser.
+  // `socket.to()` would skip the sender's connection, which all of the sender's tabs share.
   room.onPost = (message) => io.to(`topic:${message.topic}`).emit('message', message);
   return { io, attach: (server: HttpServer) => io.attach(server), handle: room.logIn };
 }
@@ -30,7 +33,8 @@ function announceMembers(io: Server): void {
     const user = userOf(id);
     const others = [...(adapter.rooms.get(name) ?? [])].filter((it) => it !== id).map(userOf);
     if (event === 'joined') io.to(id).emit('members', topic, [...new Set([...others, user])]);
-    // A user can have several connections, on other devices or during a failover.
+    // A user can have several connections, on other devices or during a failover. Announce only the
+    // first one that joins and the last one that leaves.
     if (!others.includes(user)) io.to(name).except(id).emit(event, topic, user);
   }
   adapter.on('join-room', (name, id) => announce('joined', name, id));
@@ -39,7 +43,10 @@ function announceMembers(io: Server): void {
 
 function serve(socket: Socket, room: ChatRoom): void {
   socket.data.user = room.user;
-  /** A client can send anything, and an error in a listener would end the process. */
+  /**
+   * Handles a request, and replies with `false` if the handler throws. A client can send any
+   * arguments, and an uncaught error in a listener would crash the process.
+   */
   function answer<Args extends unknown[]>(event: string, handle: (...args: Args) => unknown): void {
     socket.on(event, async (...args) => {
       const reply = typeof args.at(-1) === 'function' ? args.pop() : undefined;

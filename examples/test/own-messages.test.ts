@@ -30,7 +30,9 @@ it.each([
       // Someone else replies to the last message, which shows that nothing is still on its way.
       attach: (server) =>
         new WebSocketServer({ server }).on('connection', (socket) =>
-          socket.on('message', (text) => String(text) === '1' && socket.send('reply')),
+          socket.on('message', (text) => {
+            if (String(text) === '1') socket.send('reply');
+          }),
         ),
     }),
   });

@@ -1,4 +1,5 @@
-// Runs the guide's recipe with Supabase's real client. The server speaks the part of Phoenix's protocol that it uses.
+// Runs the guide's recipe with Supabase's real client. The test's server implements the part of the
+// Phoenix protocol that the client uses.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -137,7 +138,7 @@ it('tabs get their own channels through an outage, a failover and a refusal', as
   broadcast('a', 'a2');
   await expectHeard(a, 'gap', 'a1', 'gap', 'gap', 'a2');
 
-  // Reopening leaves each channel and joins it again, on the client that is still leaving.
+  // Reopening joins each channel again while the same Supabase client is still leaving it.
   await c.evaluate('resource.reopen({ force: true })');
   await expectHeard(c, 'gap', 'gap');
   await expectOneSocket('a', 'c');

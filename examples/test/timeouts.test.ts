@@ -1,4 +1,5 @@
-// The server never answers a recipe's first request. The tests wait for their timeouts together.
+// Checks that a recipe recovers if the server never answers its first request. The tests run
+// concurrently, because each waits for a real timeout.
 import { chromium } from 'playwright-core';
 import { afterAll, it } from 'vitest';
 import { headlessOptions } from '../../scripts/chromium-options.mjs';
@@ -16,7 +17,12 @@ it.concurrent('a token refresh that hangs does not block a later tab', async (te
   const server = await Deployment.open({
     html: '<p id="status"></p><p id="answer"></p><p id="error"></p>',
     script: "import '../token-refresh/main.ts';",
-    createBackend: () => ({ handle: (...args) => requests++ > 0 && handle(...args) }),
+    createBackend: () => ({
+      handle(request, response) {
+        requests += 1;
+        if (requests > 1) handle(request, response);
+      },
+    }),
   });
   test.onTestFinished(() => server.close());
   const context = await browser.newContext();
@@ -36,7 +42,12 @@ it.concurrent("a request that hangs does not stop the React guide's job", async 
     script: `${job.replace('/keep-alive', '/api/keep-alive')}
       import { createRoot } from 'react-dom/client';
       createRoot(document.querySelector('main')).render(<KeepAlive />);`,
-    createBackend: () => ({ handle: (_, response) => requests++ > 0 && response.end() }),
+    createBackend: () => ({
+      handle(_request, response) {
+        requests += 1;
+        if (requests > 1) response.end();
+      },
+    }),
   });
   test.onTestFinished(() => server.close());
   await (await browser.newPage()).goto(server.url);

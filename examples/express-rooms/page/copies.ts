@@ -8,7 +8,10 @@ import { definition } from '../definition.ts';
 const PREFIX = 'saved-board/';
 const keyOf = (user: string, id: string) => `${PREFIX}${user}/${id}`;
 const storedKeys = () => Object.keys(localStorage).filter((key) => key.startsWith(PREFIX));
-/** This page's rooms. An open room saves itself again even if another tab has deleted the copy. */
+/**
+ * The rooms that this page has opened. An open room saves itself again after another tab has
+ * deleted its copy and its key, so each tab must also forget its own rooms.
+ */
 const opened = new Map<string, { forget(): Promise<void> }>();
 
 function join(user: string, options: RoomJoinOptions) {
@@ -38,12 +41,14 @@ export function savedBoards() {
 export async function forgetBoard(user: string, id: string): Promise<void> {
   const key = keyOf(user, id);
   try {
-    // Only a room can delete its copy. With a copy, joining succeeds even though the server refuses.
+    // `forget()` is a method of the room, so join it first. If the device has a copy, joining
+    // succeeds even though the server denies access.
     const signal = AbortSignal.timeout(15_000);
     const room = opened.get(key) ?? (await join(user, { cluster: id, signal }));
     await room.forget();
   } catch (error) {
-    if (Object(error).code !== 'access-denied') throw error; // which means that there is no copy
+    // `access-denied` means that the device has no copy, so there is nothing to delete.
+    if (Object(error).code !== 'access-denied') throw error;
   }
   opened.delete(key);
   localStorage.removeItem(key);

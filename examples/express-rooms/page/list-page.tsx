@@ -35,7 +35,9 @@ export function ListPage({ user, boards }: Account) {
 function OwnerButtons(props: Listing & Pick<ReturnType<typeof useSend>, 'mutate'>) {
   const { id, title, members, mutate } = props;
   const share = (user: string) => mutate(['POST', `/boards/${id}/viewers`, { user }]);
-  const remove = () => confirm(`Delete "${title}"?`) && mutate(['DELETE', `/boards/${id}`]);
+  const remove = () => {
+    if (confirm(`Delete "${title}"?`)) mutate(['DELETE', `/boards/${id}`]);
+  };
   return (
     <p className="buttons">
       {USERS.filter((user) => !members.includes(user)).map((user) => (

@@ -22,6 +22,7 @@ for (const board of boards) {
   if (!(await list.find(board.id))) await list.insert(board);
 }
 
-// Another import would bring back the boards that are deleted from now on.
+// Move the files aside, or running the import again would bring back boards that were deleted
+// since.
 await rename(directory, `${directory}-imported`);
 await database.end();

@@ -9,7 +9,8 @@ type Login = { user: string; expiresAt: number };
 
 const LOGIN_MS = 7 * 24 * 60 * 60 * 1000;
 
-// The cookie is signed and HttpOnly. Behind an HTTPS proxy, set Express's `trust proxy` to make it Secure too.
+// The cookie is signed and HttpOnly. Behind an HTTPS proxy, set Express's `trust proxy` to make it
+// Secure too.
 const session = cookieSession({
   name: 'boards',
   secret: SECRET,
@@ -22,7 +23,10 @@ export const login: Router = Router()
   // A STAND-IN: anyone can log in as anyone. Check a password or ask your identity provider here.
   .post('/session', (request, response) => {
     const user = request.body?.user;
-    if (!USERS.includes(user)) return void response.sendStatus(400);
+    if (!USERS.includes(user)) {
+      response.sendStatus(400);
+      return;
+    }
     request.session = { user, expiresAt: Date.now() + LOGIN_MS };
     response.sendStatus(204);
   })
@@ -37,7 +41,10 @@ export const login: Router = Router()
     else response.sendStatus(401);
   });
 
-/** A WebSocket request does not pass through Express, so this runs the session middleware by hand. */
+/**
+ * Reads the login from a WebSocket request's cookie. Such a request does not pass through Express,
+ * so this runs the session middleware by hand.
+ */
 export function loginFromCookie(cookie: string | null): Login | undefined {
   const request = new IncomingMessage(new Socket()) as Request;
   request.headers = { cookie: cookie ?? '' };

@@ -22,7 +22,10 @@ beforeAll(async () => {
 });
 afterAll(() => browser?.close());
 
-/** Inside the repository like the default folder, where Vite would serve it unless it is denied. */
+/**
+ * Creates a data folder inside the repository, where the default one is too. Vite could serve it
+ * from there, so a test can check that it does not.
+ */
 function createDataFolder(): string {
   mkdirSync(path.join(root, '.temp'), { recursive: true });
   const folder = mkdtempSync(path.join(root, '.temp/boards-'));
@@ -198,7 +201,7 @@ it('shares, keeps and deletes a board without a database', SLOW, async () => {
   await copiesOn(bob).toBe(1);
   await bob.goto('about:blank');
 
-  // A stranger gets nothing, whether logged in or with a forged cookie.
+  // A user who is not a member is denied, both with her own login and with a forged cookie.
   const eve = await logIn(origin, 'Eve');
   await eve.goto(link);
   await shows(eve, GONE);
@@ -224,7 +227,8 @@ it('shares, keeps and deletes a board without a database', SLOW, async () => {
     readdirSync(path.join(DATA_DIR, 'rooms')).filter((name) => /^[\w-]{16,}$/.test(name));
   expect(storedRooms()).toHaveLength(1);
 
-  // A list that fails to load deletes nothing. It stays broken, so only `removed` can tell this page.
+  // A list that fails to load deletes no copies. The request keeps failing, so this page can learn
+  // of the deletion only from the `removed` error.
   await laptop.route('**/api/boards', (route) => route.fulfill({ status: 500 }));
   await shows(laptop, 'Could not load your boards');
   await copiesOn(laptop).toBe(1);
@@ -374,7 +378,7 @@ it('D47: restores a dump into an emptied database while the app runs', SLOW, asy
   await expect.poll(openRooms, { ...PATIENTLY, interval: 250 }).toBe(1);
   const dump = await run('pg_dump');
 
-  // The server runs into the missing tables, and must leave them to the restore.
+  // The server finds its tables missing. It must not create them again, or the restore would fail.
   for (const table of ['entries', 'records', 'claims', 'instances']) {
     // Dropping them all in one statement could deadlock with a query that uses two of them.
     await psql(`drop table doyen.${table}`);

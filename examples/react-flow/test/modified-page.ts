@@ -32,7 +32,8 @@ export async function forgePresence(value: object, { from, to }: { from: Page; t
   const json = JSON.stringify({ ...value, marker });
   await sender.evaluate(({ presence }, json) => {
     const honest = presence.value;
-    // An update is merged into the current value, so no field could otherwise be missing.
+    // `update()` merges into the current value, so clear that first to send one with missing
+    // fields.
     Object.assign(presence, { value: {} });
     presence.update(JSON.parse(json));
     // The sender renders its own value too, and must not crash itself.

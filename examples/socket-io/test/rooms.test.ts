@@ -1,4 +1,5 @@
-// Six tabs in three rooms, each with 40 numbered messages a second, on a server that is slow to confirm a join.
+// Runs six tabs in three rooms, against a server that is slow to confirm a join. Each room gets 40
+// numbered messages per second.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -28,7 +29,9 @@ let count = 0;
 
 room.mayRead = (topic) => sleep(100).then(() => !refused.has(topic));
 server.io.on('connection', (socket) =>
-  socket.onAny((type, topic) => /join|leave/.test(type) && requests.push(`${type} ${topic}`)),
+  socket.onAny((type, topic) => {
+    if (/join|leave/.test(type)) requests.push(`${type} ${topic}`);
+  }),
 );
 
 /** Opens the example's page, and adds a listener that records what it gets. */
@@ -57,7 +60,10 @@ function post(): void {
   for (const topic of 'abc') room.post(`${topic}${count}`, { topic, text: `${count}` });
 }
 
-/** Runs `action` under traffic, which continues until every tab hears it again. Then checks all tabs. */
+/**
+ * Posts messages while `action` runs, and until every tab receives them again. Then checks that
+ * each tab shows all messages, and that its listener skipped none without reporting a gap.
+ */
 async function during(action: () => Promise<unknown>): Promise<void> {
   const traffic = setInterval(post, 25);
   try {
@@ -153,7 +159,7 @@ it('follow() merges no history once it has been stopped', async () => {
     let merges = 0;
     const stop = follow('ada', 'b', () => merges++);
     await new Promise((resolve) => (globalThis.stopFollowing = () => resolve(stop())));
-    await chat.api.history('b'); // answered after the first
+    await chat.api.history('b'); // the server answers follow()'s request before this one
     return merges;
   })`);
   room.mayRead = mayRead;
