@@ -1,6 +1,7 @@
 import { DoyenError } from '../base/error.ts';
 import { checkToken, type FencingToken } from '../base/token.ts';
 import { checkRequired, NAME, type Rules, withMethods } from '../base/validation.ts';
+import { TIMED_OUT, within } from '../base/within.ts';
 import { MAX_STORE_MS } from '../store/record.ts';
 import type { Store } from '../store/store.ts';
 import type { FunctionFence } from './fence.ts';
@@ -86,30 +87,28 @@ class StoreFence implements FunctionFence {
 
   async #read(): Promise<number> {
     const { store, key } = this.#options;
-    return decode(await timed(store.read(key)))?.epoch ?? 0;
+    return decode(await awaitStore(store.read(key)))?.epoch ?? 0;
   }
 
   /** The caller must hold the mutex. */
   async #raise(token: FencingToken): Promise<void> {
     const { store, key, cluster } = this.#options;
-    const previous = await timed(store.read(key));
+    const previous = await awaitStore(store.read(key));
     const mark = decode(previous);
     const next = raiseMark({ mark, token, cluster });
     // Reading the mark does not prove that it is durable: its write may have failed in `fsync`.
     if (next.epoch === mark?.epoch && next.epoch === this.#durableEpoch) return;
-    await timed(store.write(key, encode(next), previous));
+    await awaitStore(store.write(key, encode(next), previous));
     this.#durableEpoch = next.epoch;
   }
 }
 
 /** Operations take turns, so one that never settled would block the fence permanently. */
-function timed<T>(operation: Promise<T>): Promise<T> {
-  let timer: ReturnType<typeof setTimeout>;
-  const late = new Promise<never>((_resolve, reject) => {
-    const message = `storeFence(): the store timed out after ${MAX_STORE_MS} ms; the effect did not run`;
-    timer = setTimeout(() => reject(new DoyenError('storage-failed', message)), MAX_STORE_MS);
-  });
-  return Promise.race([operation, late]).finally(() => clearTimeout(timer));
+async function awaitStore<T>(operation: Promise<T>): Promise<T> {
+  const result = await within(MAX_STORE_MS, operation);
+  if (result !== TIMED_OUT) return result;
+  const message = `storeFence(): the store timed out after ${MAX_STORE_MS} ms; the effect did not run`;
+  throw new DoyenError('storage-failed', message);
 }
 
 function encode({ cluster, epoch, holder }: FencingToken): Uint8Array {

@@ -1,6 +1,6 @@
 import { DoyenError } from '../../base/error.ts';
-import { abortable, withResolvers } from '../../base/promise.ts';
 import { describeThrown } from '../../base/thrown.ts';
+import { TIMED_OUT, within } from '../../base/within.ts';
 import { retry } from '../../node/retry.ts';
 import { isSameRecord, MAX_STORE_MS } from '../../store/record.ts';
 import type { Store } from '../../store/store.ts';
@@ -78,15 +78,12 @@ export class StoredRecord {
   /** Ends all retries, and gives the caller's remaining `writes` a limited time to finish (E22c). */
   async close(writes: Promise<void>): Promise<void> {
     this.#closing.abort();
-    const { promise: late, resolve } = withResolvers<void>();
-    const cancel = this.#driver.host.timer(resolve, MAX_LAST_WRITE_MS);
-    await Promise.race([writes, late]);
-    cancel();
+    await within(MAX_LAST_WRITE_MS, writes, { clock: this.#driver.host });
     this.#closed.abort();
   }
 
   async #read(): Promise<Uint8Array | null> {
-    const bytes = await this.#timed(() => this.#store.read(this.#key), this.#closing.signal);
+    const bytes = await this.#awaitStore(() => this.#store.read(this.#key), this.#closing.signal);
     if (bytes === null || bytes instanceof Uint8Array) return bytes;
     throw new DoyenError('storage-corrupt', 'store.read() must return a Uint8Array or null.');
   }
@@ -94,7 +91,10 @@ export class StoredRecord {
   /** Returns `false` if the store holds something other than `expected`. */
   async #swap(bytes: Uint8Array, expected = this.#previous): Promise<boolean> {
     try {
-      await this.#timed(() => this.#store.write(this.#key, bytes, expected), this.#closed.signal);
+      await this.#awaitStore(
+        () => this.#store.write(this.#key, bytes, expected),
+        this.#closed.signal,
+      );
       return true;
     } catch (error) {
       if (codeOf(error) === 'storage-conflict') return false;
@@ -128,14 +128,11 @@ export class StoredRecord {
     });
   }
 
-  async #timed<T>(operation: () => Promise<T>, signal: AbortSignal): Promise<T> {
+  async #awaitStore<T>(operation: () => Promise<T>, signal: AbortSignal): Promise<T> {
     signal.throwIfAborted();
-    const { promise, resolve, reject } = withResolvers<T>();
-    Promise.resolve(operation()).then(resolve, reject);
-    const cancel = this.#driver.host.timer(() => {
-      reject(new DoyenError('storage-failed', `The store timed out after ${MAX_STORE_MS} ms.`));
-    }, MAX_STORE_MS);
-    return abortable(promise, signal).finally(cancel);
+    const result = await within(MAX_STORE_MS, operation(), { clock: this.#driver.host, signal });
+    if (result !== TIMED_OUT) return result;
+    throw new DoyenError('storage-failed', `The store timed out after ${MAX_STORE_MS} ms.`);
   }
 }
 
