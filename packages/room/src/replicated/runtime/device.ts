@@ -1,4 +1,10 @@
-import { type FeatureHost, shortHash, storedBrowserKey } from '@doyen/core/internal';
+import {
+  type FeatureHost,
+  shortHash,
+  storedBrowserKey,
+  TIMED_OUT,
+  within,
+} from '@doyen/core/internal';
 
 /**
  * Returns an id that the pages of one browser share, and that outlives them (R16). Outside browsers, a
@@ -12,14 +18,10 @@ export async function identifyDevice({
 }: FeatureHost): Promise<string> {
   const { topology, host } = engine;
   if (topology.device !== undefined) return topology.device;
-  const key = await new Promise<string | null>((resolve) => {
-    const cancel = host.timer(() => resolve(null), BROWSER_KEY_MS);
-    storedBrowserKey()
-      .then(resolve, () => resolve(null))
-      .finally(cancel);
-  });
+  const reading = storedBrowserKey().catch(() => null);
+  const key = await within(BROWSER_KEY_MS, reading, { clock: host });
   // The key itself would let peers recognize this browser in other clusters.
-  if (key !== null) return shortHash(`${cluster}\n${key}`);
+  if (key !== null && key !== TIMED_OUT) return shortHash(`${cluster}\n${key}`);
   return topology.kind === 'quorum' || (topology.kind === 'devices' && topology.hasStore)
     ? id
     : instance;

@@ -1,5 +1,5 @@
 import type { Clock } from '@doyen/core/internal';
-import { within } from './copies/turns.ts';
+import { awaitJournal } from './copies/turns.ts';
 
 /**
  * The time limit for one journal's operations (R20c). It doubles after each timeout, because with a
@@ -21,7 +21,7 @@ export class JournalDeadline {
     const startedAt = this.#clock.now();
     let hasSucceeded = false;
     try {
-      const result = await within(this.#clock, timeoutMs / 1000, operation);
+      const result = await awaitJournal(timeoutMs, operation, this.#clock);
       hasSucceeded = true;
       return result;
     } finally {

@@ -9,7 +9,7 @@ import {
   EXPIRY_MS,
   isCorruption,
 } from './journal.ts';
-import { FORGET_SECONDS, WAIT_SECONDS, within } from './turns.ts';
+import { awaitJournal, COPY_WAIT_MS, FORGET_MS } from './turns.ts';
 
 /**
  * For each journal's key, a time that none of its expiring copies is older than, `NEVER` if it has no such
@@ -105,7 +105,7 @@ export class CopiesIndex {
       }),
     );
     // Erase even if that fails. Full storage has room for the generation only in the second attempt.
-    await Promise.allSettled([within(clock, WAIT_SECONDS, started)]);
+    await Promise.allSettled([awaitJournal(COPY_WAIT_MS, started, clock)]);
     const generation = listing.get(GENERATION) ?? Infinity;
     const keys = [...new Set([...knownKeys, ...listing.keys()])].filter(
       (key) => key !== GENERATION && generationOf(key) < generation,
@@ -136,11 +136,11 @@ export class CopiesIndex {
     const marking = this.#update(() => cleared.map((key) => [key, CLEARED]));
     // From here on, every journal is empty. Whatever fails stays listed, and the next sweep tries again.
     const { clock } = this.#device;
-    await Promise.allSettled([within(clock, WAIT_SECONDS, marking)]);
+    await Promise.allSettled([awaitJournal(COPY_WAIT_MS, marking, clock)]);
     await this.#forEach(cleared, (key) =>
-      Promise.allSettled([within(clock, BLOCKED_SECONDS, remove(key))]),
+      Promise.allSettled([awaitJournal(BLOCKED_MS, remove(key), clock)]),
     );
-    await Promise.allSettled([within(clock, BLOCKED_SECONDS, this.#unlist(deleted))]);
+    await Promise.allSettled([awaitJournal(BLOCKED_MS, this.#unlist(deleted), clock)]);
   }
 
   /** Runs a few tasks at a time. If all started together, each would take as long as all, and time out. */
@@ -154,7 +154,7 @@ export class CopiesIndex {
   }
 
   #limit<T>(operation: Promise<T>): Promise<T> {
-    return within(this.#device.clock, FORGET_SECONDS, operation);
+    return awaitJournal(FORGET_MS, operation, this.#device.clock);
   }
 
   async #unlist(keys: readonly string[]): Promise<void> {
@@ -246,5 +246,5 @@ const INDEX_KEY = 'copies';
 const GENERATION = 'generation';
 const CLEARED = -1;
 const NEVER = Number.MAX_SAFE_INTEGER;
-const BLOCKED_SECONDS = 1;
+const BLOCKED_MS = 1000;
 const MAX_CONCURRENT_ERASURES = 16;
