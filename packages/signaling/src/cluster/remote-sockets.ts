@@ -1,22 +1,22 @@
 import type { Effect } from '../hub/hub.ts';
-import type { Link } from './instances.ts';
+import type { InstanceLink } from './instances.ts';
 import type { SocketPayload } from './messages.ts';
 
 interface RemoteSocket {
-  readonly link: Link;
+  readonly link: InstanceLink;
   readonly socket: number;
 }
 
 /** Sockets on other instances that belong to rooms owned by this one, keyed by `nameOf()`. */
 export class RemoteSockets {
   readonly #remoteSockets = new Map<string, RemoteSocket>();
-  readonly #send: (link: Link, payload: SocketPayload) => void;
+  readonly #send: (link: InstanceLink, payload: SocketPayload) => void;
 
-  constructor(send: (link: Link, payload: SocketPayload) => void) {
+  constructor(send: (link: InstanceLink, payload: SocketPayload) => void) {
     this.#send = send;
   }
 
-  add(link: Link, socket: number): void {
+  add(link: InstanceLink, socket: number): void {
     this.#remoteSockets.set(nameOf(link, socket), { link, socket });
   }
 
@@ -25,7 +25,7 @@ export class RemoteSockets {
   }
 
   /** Removes all sockets of one instance and returns their names. */
-  removeAll(of: Link): string[] {
+  removeAll(of: InstanceLink): string[] {
     const names = [...this.#remoteSockets]
       .filter(([, { link }]) => link === of)
       .map(([name]) => name);
@@ -42,4 +42,4 @@ export class RemoteSockets {
   }
 }
 
-export const nameOf = ({ id }: Link, socket: number): string => `${id} ${socket}`;
+export const nameOf = ({ id }: InstanceLink, socket: number): string => `${id} ${socket}`;

@@ -15,7 +15,7 @@ import { parseClientMessage, parseEarlyHello, refOf } from '../protocol/client-m
 import { closing } from '../protocol/closing.ts';
 import { CLOSE } from '../protocol/protocol.ts';
 import type { Backplane } from './backplane.ts';
-import { Instances, type Link, LOCAL } from './instances.ts';
+import { type InstanceLink, Instances, LOCAL } from './instances.ts';
 import { checkSharedLimits, type SocketMessage } from './messages.ts';
 import { nameOf, RemoteSockets } from './remote-sockets.ts';
 
@@ -34,7 +34,7 @@ interface Client<C> {
   readonly address: string;
   readonly earlyHello: string | undefined;
   readonly traffic: Traffic;
-  owner: Link | typeof LOCAL | undefined;
+  owner: InstanceLink | typeof LOCAL | undefined;
   /** `Instances.revision` at the last owner lookup. */
   revision: number;
   /** Identifies the socket to its owner. Reassigned when the owner changes. */
@@ -268,7 +268,7 @@ export class SharedHub<C extends object> {
     return own;
   }
 
-  #receive(link: Link, message: SocketMessage): Effect<C>[] {
+  #receive(link: InstanceLink, message: SocketMessage): Effect<C>[] {
     const now = this.#options.now();
     const name = nameOf(link, message.socket);
     switch (message.type) {
@@ -300,7 +300,7 @@ export class SharedHub<C extends object> {
   }
 
   /** Maps an effect from a room's owner to the local socket. */
-  #handleEffect(link: Link, effect: Effect<number>): Effect<C>[] {
+  #handleEffect(link: InstanceLink, effect: Effect<number>): Effect<C>[] {
     const client = this.#numbered.get(effect.socket);
     if (client?.owner !== link) return [];
     const { socket, socketNumber } = client;
@@ -316,7 +316,7 @@ export class SharedHub<C extends object> {
    * Handles a link reset: closes that instance's sockets and unassigns the local ones that it
    * owned.
    */
-  #handleReset(link: Link): Effect<C>[] {
+  #handleReset(link: InstanceLink): Effect<C>[] {
     for (const client of this.#clients.values()) {
       if (client.owner !== link) continue;
       this.#numbered.delete(client.socketNumber);

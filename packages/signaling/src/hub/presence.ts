@@ -38,7 +38,7 @@ export interface JoinRequest<C> {
  * Tracks room membership. Notifies each member of every change in its room exactly once, with
  * consecutive sequence numbers.
  */
-export class Presence<C> {
+export class HubPresence<C> {
   readonly #limits: SignalingLimits;
   readonly #randomId: () => string;
   readonly #digest: (text: string) => string;

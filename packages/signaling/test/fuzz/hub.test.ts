@@ -6,7 +6,7 @@ import { fuzz } from '../../../../test-support/fuzz/fuzz.ts';
 import type { Effect, Verdict } from '../../src/hub/effect.ts';
 import { Hub, resolveLimits } from '../../src/hub/hub.ts';
 
-const SEATS = 256;
+const SLOTS = 256;
 const ROOMS = 32;
 /** Above the default, so clients stay in a room long enough to send signals. */
 const BAD_MESSAGES = 30;
@@ -20,7 +20,7 @@ const FORGOTTEN_MS = 1_000_000;
 const TEXTS = ['', 'x', 'ü🙂', '\ud83d', '"\\\u0000', 'a'.repeat(900)];
 
 /** A client slot. */
-interface Seat {
+interface Slot {
   socket?: number | undefined;
   isIn?: boolean;
   peer?: string;
@@ -37,9 +37,9 @@ class HubTarget implements Target<object> {
   #sockets = 0;
   #ids = 0;
   /** The index determines the room. */
-  #seats = emptySeats();
-  readonly #seatOf = new Map<number, Seat>();
-  #speaker: Seat = {};
+  #slots = emptySlots();
+  readonly #slotOf = new Map<number, Slot>();
+  #speaker: Slot = {};
   /** The speaker's. */
   #room = 0;
 
@@ -55,8 +55,8 @@ class HubTarget implements Target<object> {
   /** Picks the next sender, favoring low indexes, and returns a valid message from it. */
   make() {
     const dice = this.#dice;
-    const at = dice.below(1 + dice.below(SEATS));
-    this.#speaker = this.#seats[at] as Seat;
+    const at = dice.below(1 + dice.below(SLOTS));
+    this.#speaker = this.#slots[at] as Slot;
     this.#room = at % ROOMS;
     const text = dice.pick(TEXTS);
     if (this.#speaker.socket === undefined) {
@@ -70,7 +70,7 @@ class HubTarget implements Target<object> {
     }
     if (dice.once(50)) return { type: 'bye' };
     if (dice.once(5)) return { type: dice.pick(['ping', 'pong']) };
-    const other = this.#seats[(at + ROOMS * dice.below(SEATS / ROOMS)) % SEATS];
+    const other = this.#slots[(at + ROOMS * dice.below(SLOTS / ROOMS)) % SLOTS];
     return { type: 'signal', to: other?.peer ?? 'nobody', data: text, ref: `${dice.below(10)}` };
   }
 
@@ -108,19 +108,19 @@ class HubTarget implements Target<object> {
 
   /** Disconnects every client and waits for the hub's records to expire. */
   rest() {
-    for (const socket of [...this.#seatOf.keys()]) this.#drop(socket);
-    this.#seats = emptySeats();
+    for (const socket of [...this.#slotOf.keys()]) this.#drop(socket);
+    this.#slots = emptySlots();
     this.#pass(FORGOTTEN_MS);
     this.#pass(SWEEP_MS);
     if (!this.#hub.isEmpty) throw new Error(`left: ${JSON.stringify(this.#hub.metrics())}`);
   }
 
   #open(earlyHello?: string): void {
-    const seat = this.#speaker;
+    const slot = this.#speaker;
     const socket = ++this.#sockets;
-    seat.socket = socket;
-    seat.isIn = false;
-    this.#seatOf.set(socket, seat);
+    slot.socket = socket;
+    slot.isIn = false;
+    this.#slotOf.set(socket, slot);
     // Keep introducing new rooms and addresses, so any leak accumulates.
     const address = `address-${this.#dice.below(ADDRESSES) + Math.floor(this.#now / 1_000)}`;
     const name = `room-${this.#room}-${Math.floor(this.#now / 60_000)}`;
@@ -148,7 +148,7 @@ class HubTarget implements Target<object> {
         this.#run(this.#hub.authorized(socket, this.#verdict(), this.#now));
       } else if (effect.text.startsWith(READY)) {
         const { peer, resume } = JSON.parse(effect.text);
-        Object.assign(this.#seatOf.get(socket) as Seat, { peer, resume, isIn: true });
+        Object.assign(this.#slotOf.get(socket) as Slot, { peer, resume, isIn: true });
       }
     }
   }
@@ -162,17 +162,17 @@ class HubTarget implements Target<object> {
   }
 
   #closed(socket: number): void {
-    const seat = this.#seatOf.get(socket);
-    if (seat?.socket === socket) seat.socket = undefined;
-    this.#seatOf.delete(socket);
+    const slot = this.#slotOf.get(socket);
+    if (slot?.socket === socket) slot.socket = undefined;
+    this.#slotOf.delete(socket);
   }
 }
 
 const ERROR = '{"type":"error"';
 const READY = '{"type":"ready"';
 
-function emptySeats(): Seat[] {
-  return Array.from({ length: SEATS }, () => ({}));
+function emptySlots(): Slot[] {
+  return Array.from({ length: SLOTS }, () => ({}));
 }
 
 test('the hub neither throws nor leaks under hostile messages', () =>

@@ -7,7 +7,7 @@ import { webLocks } from '../../platform/runtime.ts';
 /**
  * Returns a key for this tab that survives reloads, for use as a node's `id` or in its `meta`.
  *
- * The key is stored in `sessionStorage` and claimed with a Web Lock, so a duplicated tab or a frame
+ * The key is stored in `sessionStorage` and reserved with a Web Lock, so a duplicated tab or a frame
  * gets its own. A page in the back/forward cache cannot hold the lock. If a duplicate takes the key
  * meanwhile, the page gets a new one when it returns, and a node that it joined with the old one fails
  * with `duplicate-id`.
@@ -22,14 +22,14 @@ import { webLocks } from '../../platform/runtime.ts';
 export function tabKey(name = 'doyen'): Promise<string> {
   const known = keys.get(name);
   if (known) return known;
-  const key = claimKey(name);
+  const key = acquireKey(name);
   keys.set(name, key);
   // After a failure the next call tries again.
   key.catch(() => keys.delete(name));
   return key;
 }
 
-async function claimKey(name: string): Promise<string> {
+async function acquireKey(name: string): Promise<string> {
   const { storage, locks } = platform();
   // A frame shares its tab's session storage, but is a separate member.
   const entry = `${name}/${globalThis.frameElement ? 'frame-key' : 'tab-key'}`;
@@ -39,18 +39,18 @@ async function claimKey(name: string): Promise<string> {
     // A page that is busy loading can miss the short deadline even for a free lock. It would then
     // take itself for a duplicate, and lose its key.
     const waitMs = (await isHeld(locks, lock)) ? RELOAD_MS : GRANT_MS;
-    if (await claim(name, locks, lock, waitMs)) return stored;
+    if (await tryLock(name, locks, lock, waitMs)) return stored;
   }
   const key = randomKey();
-  // Claim before storing, or a duplicated tab could claim the key first.
-  if (!(await claim(name, locks, `${entry}/${key}`, GRANT_MS)))
+  // Lock the key before storing it, or a duplicated tab could lock it first.
+  if (!(await tryLock(name, locks, `${entry}/${key}`, GRANT_MS)))
     throw unsupported('no Web Lock was granted');
   storage.setItem(entry, key);
   return key;
 }
 
 /** Holds a lock until `pagehide`. Returns `false` if it is not granted within `waitMs`. */
-async function claim(name: string, locks: Locks, lock: string, waitMs: number): Promise<boolean> {
+async function tryLock(name: string, locks: Locks, lock: string, waitMs: number): Promise<boolean> {
   // It rejects if a duplicated tab holds the lock. The caller then picks another key or throws.
   const release = await hold(locks, lock, () => undefined, waitMs).catch(() => null);
   if (!release) return false;
@@ -70,7 +70,7 @@ async function claim(name: string, locks: Locks, lock: string, waitMs: number): 
 }
 
 async function isHeld(locks: Locks, lock: string): Promise<boolean> {
-  // Where locks are blocked, the claim fails as well and reports it.
+  // Where locks are blocked, `tryLock()` fails as well, and its caller reports that.
   const snapshot = await locks.query().catch(() => undefined);
   return snapshot?.held?.some(({ name }) => name === lock) === true;
 }

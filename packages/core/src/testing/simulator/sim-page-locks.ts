@@ -1,4 +1,4 @@
-import type { LockClaim, SimLockManager } from './sim-lock-manager.ts';
+import type { LockRequest, SimLockManager } from './sim-lock-manager.ts';
 import type { SimPipe } from './sim-pipe.ts';
 
 export interface PageLocksParts {
@@ -55,7 +55,7 @@ export class SimPageLocks implements Pick<LockManager, 'request' | 'query'> {
     if (signal?.aborted) return Promise.reject(signal.reason);
     const { manager, clientId, toBrowser, toPage, arrive } = this.#parts;
     return new Promise((resolve, reject) => {
-      const release = () => toBrowser(() => manager.release(claim));
+      const release = () => toBrowser(() => manager.release(request));
       // Aborting works even after the grant, until the callback is invoked.
       const abort = () => {
         release();
@@ -68,7 +68,7 @@ export class SimPageLocks implements Pick<LockManager, 'request' | 'query'> {
         work.then(resolve, reject);
         if (isHeld) work.then(release, release);
       };
-      const claim: LockClaim = {
+      const request: LockRequest = {
         name,
         mode,
         clientId,
@@ -77,7 +77,7 @@ export class SimPageLocks implements Pick<LockManager, 'request' | 'query'> {
         stolen: () => toPage.send(() => arrive(() => this.#revoke(() => reject(stolen())))),
       };
       signal?.addEventListener('abort', abort);
-      toBrowser(() => manager.request(claim));
+      toBrowser(() => manager.request(request));
     });
   }
 

@@ -118,16 +118,16 @@ export class ParcelInbox {
     if (message.type === 'result' && isTicket(message.payload))
       this.#owner.onMessage(session, {
         ...message,
-        payload: this.#claim(message, message.payload),
+        payload: this.#redeem(message, message.payload),
       });
     else if (message.type === 'items' && message.payload?.some(isTicket)) {
-      const payload = message.payload.map((item) => this.#claim(message, item));
+      const payload = message.payload.map((item) => this.#redeem(message, item));
       this.#owner.onMessage(session, { ...message, payload });
     } else this.#owner.onMessage(session, message);
   }
 
   /** A ticket without a parcel stays in place, and fails its call when it is unpacked. */
-  #claim(attempt: Attempt, payload: Payload): Payload {
+  #redeem(attempt: Attempt, payload: Payload): Payload {
     if (!isTicket(payload)) return payload;
     const values = this.#owner.parcelsOf(attempt)?.values;
     if (!values?.has(payload.parcelId)) return payload;

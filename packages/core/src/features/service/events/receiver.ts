@@ -36,7 +36,7 @@ export class EventReceiver {
   /** Where the previous term ended, or `null` if this node cannot be sure. */
   get finalPosition(): Position | null {
     if (this.#endedAt === undefined) return null;
-    // A farewell that was read after a stall may be hours old. A tab that opened meanwhile never heard
+    // An end of a term that was read after a stall may be hours old. A tab that opened meanwhile never heard
     // from this one, so it could have led without sending it anything.
     const { resumedAt = -Infinity } = this.#context.engine;
     return resumedAt < this.#endedAt - CATCH_UP_MS ? this.#position : null;

@@ -16,7 +16,13 @@ import {
 import { MAX_BALLOT_BYTES, MAX_NAME_BYTES, name } from '../../wire/message.ts';
 import { compareText } from '../../wire/record.ts';
 import type { BallotMessage, Denial, Permit } from './ballot-message.ts';
-import { MAX_VOTERS, seatsOf, sortVoters, type Voter, type VoterConfig } from './voter-config.ts';
+import {
+  MAX_VOTERS,
+  sortVoters,
+  type Voter,
+  type VoterConfig,
+  voterListsOf,
+} from './voter-config.ts';
 import type { CandidateId } from './voter-record.ts';
 
 /** Encodes a voter message. See docs/internals/PROTOCOL.md for the layout. */
@@ -71,7 +77,7 @@ export const config: Field<VoterConfig> = {
     const voters = flat.voters.filter(({ storageId }) => storageId !== '');
     if (voters.length === 0) throw new CodecError('the voter list is empty');
     const returning = flat.voters.flatMap(({ id, storageId }) => (storageId === '' ? id : []));
-    return { ...flat, ...seatsOf(voters, returning) };
+    return { ...flat, ...voterListsOf(voters, returning) };
   },
 };
 

@@ -13,7 +13,7 @@ import type { Evidence } from './evidence.ts';
 import type { FollowerRole } from './follower.ts';
 import type { QuorumSettings } from './settings.ts';
 import { VoterChanges } from './voter-changes.ts';
-import type { Seats, VoterConfig } from './voter-config.ts';
+import type { VoterConfig, VoterLists } from './voter-config.ts';
 import type { VoterMessages } from './voter-messages.ts';
 import { reconfigure, type VoterState } from './voter-state.ts';
 import type { ChangeDone, VotersChange } from './voting.ts';
@@ -104,7 +104,7 @@ export class LeaderRole {
     const changes = new VoterChanges({
       ...this.#parts,
       acks,
-      reconfigure: (seats) => this.#reconfigure(seats),
+      reconfigure: (lists) => this.#reconfigure(lists),
     });
     const endsAt = now + settings.stickyMs;
     this.#term = { acks, changes, isAnnounced: false, heartbeatAt: now, endsAt };
@@ -225,8 +225,8 @@ export class LeaderRole {
     }
   }
 
-  #reconfigure(seats: Seats): void {
-    this.#parts.durable.step((voterState) => reconfigure(voterState, seats));
+  #reconfigure(lists: VoterLists): void {
+    this.#parts.durable.step((voterState) => reconfigure(voterState, lists));
     this.expedite();
     this.#parts.bootstrap.broadcast();
   }

@@ -48,7 +48,7 @@ export class VoterMessages {
   }
 
   #problemOf(message: BallotMessage, sender: MemberRecord, group: string): string | null {
-    const { voter, leader, candidate, epoch = 0, reached = 0, config } = message as Claims;
+    const { voter, leader, candidate, epoch = 0, reached = 0, config } = message as CheckedFields;
     const { id, instance } = { ...sender, ...(voter ?? leader ?? candidate) };
     if (id !== sender.id || instance !== sender.instance) {
       return `names ${id} (${instance}) but was sent by ${sender.id} (${sender.instance})`;
@@ -62,7 +62,7 @@ export class VoterMessages {
 }
 
 /** The fields to validate. In a vote, `voter` is the sender and `candidate` is only an instance. */
-interface Claims {
+interface CheckedFields {
   readonly voter?: Voter;
   readonly leader?: CandidateId;
   readonly candidate?: CandidateId;
