@@ -178,7 +178,7 @@ export abstract class DevicesMode implements Mode {
     );
     // No event reports that a member that is already a suspect now counts as lost.
     if (missing.some(({ status }) => status === 'suspect'))
-      env.wakeAt(env.now() + PRESENCE_POLL_MS);
+      env.wakeAt(env.now() + LIVENESS_POLL_MS);
     const isAnswerExpected = missing.some(
       winner ? this.watch.isResponsive : ({ status }) => status === 'alive',
     );
@@ -287,4 +287,4 @@ const UNRESPONSIVE_MS = 20_000;
 const STALLED_MS = 10_000;
 /** Adds the time to reach the signaling server. */
 const DISCOVERY_MS = CONNECT_STEP_MS + 3000;
-const PRESENCE_POLL_MS = 250;
+const LIVENESS_POLL_MS = 250;

@@ -25,7 +25,7 @@ export class Upkeep {
   }
 
   /** Returns `true` at first, and then once a day. */
-  claimSweep(): boolean {
+  takeDueSweep(): boolean {
     const wasDue = this.#isSweepDue;
     this.#isSweepDue = false;
     return wasDue;
