@@ -1,8 +1,8 @@
 import { inspect } from 'node:util';
 import { FaultWarnings } from '@doyen/core/internal';
-import { REFUSED_ORIGIN } from '../server/arrival.ts';
 import { NO_ROOM, reporterOf } from '../server/options.ts';
 import type { AnyOptions } from '../server/types.ts';
+import { REFUSED_ORIGIN } from '../server/upgrade-request.ts';
 import { REFUSED_REQUEST } from './mistakes.ts';
 import { findOutage } from './storage.ts';
 

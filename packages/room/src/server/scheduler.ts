@@ -1,4 +1,4 @@
-import type { StorageQueues } from './claim.ts';
+import type { StorageQueues } from './ownership.ts';
 
 /**
  * Decides when one room's work runs, on a platform that does not itself share its time among rooms.

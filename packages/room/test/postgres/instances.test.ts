@@ -16,7 +16,7 @@ const ROOM = roomIdOf('list');
 const WITHOUT_CHECK: Plugin = {
   name: 'without-check',
   setup: (build) =>
-    build.onLoad({ filter: /claimed-room\.ts$/ }, async ({ path }) => {
+    build.onLoad({ filter: /owned-room\.ts$/ }, async ({ path }) => {
       const source = await readFile(path, 'utf8');
       const contents = source.replace('and claim = $2 for share', 'and length($2) > 0');
       return { contents, loader: 'ts' };

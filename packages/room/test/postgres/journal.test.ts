@@ -4,7 +4,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { startPostgres } from '../../../../test-support/brokers/postgres.mjs';
 import { Database } from '../../src/node/postgres/database.ts';
 import { PostgresStorage } from '../../src/node/postgres/storage.ts';
-import type { Claim } from '../../src/server/claim.ts';
+import type { Claim } from '../../src/server/ownership.ts';
 
 const postgres = await startPostgres();
 const pool = new pg.Pool({ connectionString: await postgres.createDatabase() });
