@@ -28,9 +28,12 @@ afterEach(() => {
 
 async function idlePage(options = {}) {
   const nothing = async () => undefined;
-  const claim = { store: memoryStore(), verify: nothing, erase: nothing, release: nothing };
+  const ownership = { store: memoryStore(), verify: nothing, erase: nothing, release: nothing };
   const authorize = () => new Promise((resolve) => setTimeout(resolve, AUTHORIZE_MS, true));
-  const host = new RoomHost({ ...counter, authorize } as unknown as AnyOptions, async () => claim);
+  const host = new RoomHost(
+    { ...counter, authorize } as unknown as AnyOptions,
+    async () => ownership,
+  );
   const network = { stalledUntil: 0, sentCount: 0, sockets: [] as SlowSocket[] };
 
   class SlowSocket extends EventTarget {

@@ -3,22 +3,25 @@ import { MAX_WHOLE_BYTES } from '@doyen/core/internal';
 import type { Visitor } from './visitor.ts';
 
 /** A running check cannot be canceled to make room, so one address could fill the room with slow ones. */
-export function canAuthorize({ owner }: Visitor, authorizing: readonly Visitor[]): boolean {
-  return ownedBy(owner, authorizing).length < MAX_CHECKS_PER_ADDRESS;
+export function canAuthorize({ principal }: Visitor, authorizing: readonly Visitor[]): boolean {
+  return visitorsOf(principal, authorizing).length < MAX_CHECKS_PER_ADDRESS;
 }
 
 /**
- * Returns the socket that a newcomer replaces, if its owner now has too many. Refusing the newcomer instead
+ * Returns the socket that a newcomer replaces, if its principal now has too many. Refusing the newcomer instead
  * would lock out a user whose earlier sockets have died unnoticed, which are the ones silent for longest.
  */
-export function displacedBy(newcomer: Visitor, admitted: readonly Visitor[]): Visitor | undefined {
-  const others = ownedBy(newcomer.owner, admitted).filter((visitor) => visitor !== newcomer);
+export function selectForQuotaEviction(
+  newcomer: Visitor,
+  admitted: readonly Visitor[],
+): Visitor | undefined {
+  const others = visitorsOf(newcomer.principal, admitted).filter((visitor) => visitor !== newcomer);
   const limit = newcomer.user === undefined ? MAX_SOCKETS_PER_ADDRESS : MAX_SOCKETS_PER_USER;
   return others.length < limit ? undefined : maxBy(others, ({ heardAt }) => -heardAt);
 }
 
-/** Returns the oldest socket of the owner who has the most. */
-export function oldestOfBusiest(visitors: readonly Visitor[]): Visitor | undefined {
+/** Returns the oldest socket of the principal who has the most. */
+export function selectForCapacityEviction(visitors: readonly Visitor[]): Visitor | undefined {
   return heaviest(visitors, () => 1);
 }
 
@@ -27,7 +30,7 @@ export function oldestOfBusiest(visitors: readonly Visitor[]): Visitor | undefin
  * age. By size alone, many abandoned messages would displace one large upload, and by age alone, a flood would
  * displace a slow phone's.
  */
-export function hoarderAmong(visitors: readonly Visitor[]): Visitor | undefined {
+export function selectForMemoryEviction(visitors: readonly Visitor[]): Visitor | undefined {
   const total = sum(visitors, ({ unfinished }) => sum(unfinished.values(), ({ bytes }) => bytes));
   if (total <= MAX_UNFINISHED_BYTES) return undefined;
   // A Worker's clock stops while it computes, so without the 1, every weight could be 0.
@@ -37,15 +40,15 @@ export function hoarderAmong(visitors: readonly Visitor[]): Visitor | undefined 
   );
 }
 
-/** Compares owners first, so that spreading a load over many sockets does not hide it. */
+/** Compares principals first, so that spreading a load over many sockets does not hide it. */
 function heaviest(visitors: readonly Visitor[], weigh: (visitor: Visitor) => number) {
-  const owners = new Set(visitors.map(({ owner }) => owner));
-  const groups = [...owners].map((owner) => ownedBy(owner, visitors));
+  const principals = new Set(visitors.map(({ principal }) => principal));
+  const groups = [...principals].map((principal) => visitorsOf(principal, visitors));
   return maxBy(maxBy(groups, (group) => sum(group, weigh)) ?? [], weigh);
 }
 
-function ownedBy(owner: string, visitors: readonly Visitor[]): Visitor[] {
-  return visitors.filter((visitor) => visitor.owner === owner);
+function visitorsOf(principal: string, visitors: readonly Visitor[]): Visitor[] {
+  return visitors.filter((visitor) => visitor.principal === principal);
 }
 
 /** The first item wins a tie. */

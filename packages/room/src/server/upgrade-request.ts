@@ -3,7 +3,7 @@ import { type Origins, roomIdOf } from '@doyen/core/websocket';
 import type { RoomRequest } from './types.ts';
 
 /** A WebSocket request, as the platform has received it. */
-export interface Arrival {
+export interface UpgradeRequest {
   /** The host and port that the client has asked for. */
   readonly host: string;
   readonly address: string;
@@ -14,7 +14,11 @@ export interface Arrival {
 export type Client = Omit<RoomRequest, 'token' | 'cluster'>;
 
 /** Applies `origins`. A browser sends its cookies with a WebSocket request from any page (D31). */
-export function screen(room: string, { host, address, headers }: Arrival, origins?: Origins) {
+export function applyOriginPolicy(
+  room: string,
+  { host, address, headers }: UpgradeRequest,
+  origins?: Origins,
+) {
   const origin = headers.get('origin') ?? undefined;
   const client: Client = { room, origin, address, headers: new Headers(headers) };
   if (origins === '*' && !isOriginAllowed({ origin, host }, undefined))
@@ -26,7 +30,7 @@ export function screen(room: string, { host, address, headers }: Arrival, origin
 }
 
 /** Tells the operator why a page was refused. Usually, a proxy or a missing option is the cause. */
-export function originError({ host, headers }: Arrival, origins?: Origins) {
+export function originError({ host, headers }: UpgradeRequest, origins?: Origins) {
   const reason = origins
     ? 'which is not listed. If the page is yours, add its origin to the origins option.'
     : `because the request's Host header is ${formatValue(host)}. If the page is yours, add its origin to the origins option, or make your proxy pass on that header with its port (in nginx: proxy_set_header Host $http_host).`;

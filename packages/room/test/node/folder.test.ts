@@ -90,10 +90,10 @@ test.concurrent('D40: a room is released only after its last write, and takes no
   const storage = new FolderStorage(createFolder(context), user);
   context.onTestFinished(() => storage.close());
   const request = { cluster: 'list', deadline: { timeoutMs: 5000 }, onLost: vi.fn() };
-  const claim = await storage.claim(roomIdOf('list'), request);
-  const journal = claim.store.journal('key');
+  const ownership = await storage.acquire(roomIdOf('list'), request);
+  const journal = ownership.store.journal('key');
   const writing = journal.append('last');
-  await claim.release();
+  await ownership.release();
   expect(await Promise.race([writing, sleep(0)])).toEqual(['last']);
   await expect(journal.append('late')).rejects.toThrow('given up');
 });

@@ -4,7 +4,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { startPostgres } from '../../../../test-support/brokers/postgres.mjs';
 import { Database } from '../../src/node/postgres/database.ts';
 import { PostgresStorage } from '../../src/node/postgres/storage.ts';
-import type { Claim } from '../../src/server/ownership.ts';
+import type { Ownership } from '../../src/server/ownership.ts';
 
 const postgres = await startPostgres();
 const pool = new pg.Pool({ connectionString: await postgres.createDatabase() });
@@ -21,18 +21,18 @@ afterAll(async () => {
 });
 
 const REQUEST = { cluster: 'list', deadline: { timeoutMs: 5000 }, onLost: () => undefined };
-const claim = async (room: string = crypto.randomUUID()) =>
-  (await storage.claim(room, REQUEST)) as Claim;
+const acquire = async (room: string = crypto.randomUUID()) =>
+  (await storage.acquire(room, REQUEST)) as Ownership;
 
 it('D42: of instances that start together on an empty database, one gets a room', async () => {
-  const claims = await Promise.all(instances.map((each) => each.claim('room', REQUEST)));
-  expect([claims.filter(Boolean).length, errors]).toEqual([1, []]);
+  const results = await Promise.all(instances.map((each) => each.acquire('room', REQUEST)));
+  expect([results.filter(Boolean).length, errors]).toEqual([1, []]);
 });
 
 journalContract({
   suite: { describe, it },
   async setup() {
-    const { store, erase } = await claim();
+    const { store, erase } = await acquire();
     return { open: (key) => store.journal(key), erase };
   },
 });
@@ -40,18 +40,18 @@ journalContract({
 storeContract({
   suite: { describe, it },
   async setup() {
-    const { store } = await claim();
+    const { store } = await acquire();
     return { open: () => store };
   },
 });
 
-it('D41: no kind of write succeeds under a claim that has been replaced', async () => {
-  const old = await claim('replaced');
+it('D41: no kind of write succeeds under an ownership that has been replaced', async () => {
+  const old = await acquire('replaced');
   const journal = old.store.journal('key');
   const record = Uint8Array.of(1);
   await journal.append('kept');
   await old.store.write('key', record, null);
-  const { store } = await claim('replaced');
+  const { store } = await acquire('replaced');
   for (const write of [
     () => journal.append('late'),
     () => journal.compact('late'),
@@ -67,7 +67,7 @@ it('D41: no kind of write succeeds under a claim that has been replaced', async 
 });
 
 it('D41: a journal does not continue after entries that the database has lost', async () => {
-  const { store } = await claim('failover');
+  const { store } = await acquire('failover');
   const journal = store.journal('key');
   for (const entry of ['a', 'b', 'c', 'd']) await journal.append(entry);
   await pool.query("delete from doyen.entries where room = 'failover' and position = 4");
