@@ -39,7 +39,8 @@ export class ErrorLog {
     const key = error instanceof Error ? `${message} ${code}` : inspect(error);
     const rooms = this.#reported.get(key) ?? new Set();
     if (rooms.has(context.room) || rooms.size >= MAX_REPORTED_ROOMS) return;
-    this.#reported.set(key, rooms.add(context.room));
+    rooms.add(context.room);
+    this.#reported.set(key, rooms);
     this.#report(error, context);
   }
 }

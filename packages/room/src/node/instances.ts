@@ -57,8 +57,8 @@ export function respond(socket: Duplex, status: number): void {
 /** Guesses where other instances can reach a server. */
 export function guessUrl(server: Server): string | null {
   const bound = server.address();
-  if (bound === null || typeof bound === 'string')
-    return bound && `unix://${encodeURIComponent(bound)}`;
+  if (bound === null) return null;
+  if (typeof bound === 'string') return `unix://${encodeURIComponent(bound)}`;
   const host = ['::', '0.0.0.0'].includes(bound.address) ? ownAddress() : bound.address;
   const scheme = server instanceof https.Server ? 'https' : 'http';
   return `${scheme}://${isIPv6(host) ? `[${host}]` : host}:${bound.port}`;
@@ -99,11 +99,14 @@ function send(
     const timer = setTimeout(() => request.destroy(new Error('it did not answer')), timeoutMs);
     request.on('error', reject).on('close', () => clearTimeout(timer));
     request.on('upgrade', (response, upgraded, head) => {
-      upgraded.setNoDelay().unshift(head);
+      upgraded.setNoDelay();
+      upgraded.unshift(head);
       resolve({ response, upgraded });
     });
     request.on('response', (response) => {
-      if ([204, 400, 503].includes(response.resume().statusCode ?? 0)) resolve({ response });
+      // Discard the body, because an unread response keeps its connection open.
+      response.resume();
+      if ([204, 400, 503].includes(response.statusCode ?? 0)) resolve({ response });
       else reject(new Error(`another server has answered with ${response.statusCode}`));
     });
     request.end();

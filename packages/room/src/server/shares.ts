@@ -1,15 +1,21 @@
-// Divides a room's sockets and memory, so that the client who takes too much is the one who loses it.
+// Quotas for a room's sockets and memory. When a limit is reached, the room evicts a socket of the
+// principal that uses the most, so that one client cannot lock the others out.
 import { MAX_WHOLE_BYTES } from '@doyen/core/internal';
 import type { Visitor } from './visitor.ts';
 
-/** A running check cannot be canceled to make room, so one address could fill the room with slow ones. */
+/**
+ * Whether a visitor's address may start another call of `authorize`. A running call cannot be
+ * canceled to free its place, so without this limit, one address could fill the room with slow
+ * ones.
+ */
 export function canAuthorize({ principal }: Visitor, authorizing: readonly Visitor[]): boolean {
   return visitorsOf(principal, authorizing).length < MAX_CHECKS_PER_ADDRESS;
 }
 
 /**
- * Returns the socket that a newcomer replaces, if its principal now has too many. Refusing the newcomer instead
- * would lock out a user whose earlier sockets have died unnoticed, which are the ones silent for longest.
+ * Returns the socket to close if a newcomer puts its principal over the quota. Refusing the
+ * newcomer instead would lock out a user whose earlier sockets have died unnoticed. The socket that
+ * has been silent for the longest is the most likely to be dead.
  */
 export function selectForQuotaEviction(
   newcomer: Visitor,
@@ -20,31 +26,36 @@ export function selectForQuotaEviction(
   return others.length < limit ? undefined : maxBy(others, ({ heardAt }) => -heardAt);
 }
 
-/** Returns the oldest socket of the principal who has the most. */
+/** Returns the socket to close in a full room: the oldest of the principal that has the most. */
 export function selectForCapacityEviction(visitors: readonly Visitor[]): Visitor | undefined {
   return heaviest(visitors, () => 1);
 }
 
 /**
- * Returns the socket to close if unfinished messages take too much memory. They weigh their size times their
- * age. By size alone, many abandoned messages would displace one large upload, and by age alone, a flood would
- * displace a slow phone's.
+ * Returns the socket to close if partly received messages take too much memory.
+ *
+ * Each message is weighted by its size times its age. By size alone, many small abandoned messages
+ * would get one large upload evicted. By age alone, a flood would get a slow phone evicted.
  */
 export function selectForMemoryEviction(visitors: readonly Visitor[]): Visitor | undefined {
   const total = sum(visitors, ({ unfinished }) => sum(unfinished.values(), ({ bytes }) => bytes));
   if (total <= MAX_UNFINISHED_BYTES) return undefined;
-  // A Worker's clock stops while it computes, so without the 1, every weight could be 0.
+  // A Worker's clock stops while it computes. Add 1 ms, or every age and weight could be 0.
   const now = Date.now() + 1;
   return heaviest(visitors, ({ unfinished }) =>
     sum(unfinished.values(), ({ bytes, startedAt }) => bytes * (now - startedAt)),
   );
 }
 
-/** Compares principals first, so that spreading a load over many sockets does not hide it. */
+/**
+ * Returns the heaviest socket of the heaviest principal. If only sockets were compared, a client
+ * could avoid eviction by spreading its load over many of them.
+ */
 function heaviest(visitors: readonly Visitor[], weigh: (visitor: Visitor) => number) {
   const principals = new Set(visitors.map(({ principal }) => principal));
   const groups = [...principals].map((principal) => visitorsOf(principal, visitors));
-  return maxBy(maxBy(groups, (group) => sum(group, weigh)) ?? [], weigh);
+  const heaviestGroup = maxBy(groups, (group) => sum(group, weigh)) ?? [];
+  return maxBy(heaviestGroup, weigh);
 }
 
 function visitorsOf(principal: string, visitors: readonly Visitor[]): Visitor[] {
@@ -66,5 +77,7 @@ const MAX_SOCKETS_PER_USER = 32;
 /** For visitors without a `user`. Several classes can share a school's address. */
 const MAX_SOCKETS_PER_ADDRESS = 128;
 const MAX_CHECKS_PER_ADDRESS = 64;
-/** A quarter of a Worker's 128 MB, because joining a message and relaying it each make a copy. */
+/**
+ * Only a quarter of a Worker's 128 MB, because reassembling and relaying a message each copy it.
+ */
 const MAX_UNFINISHED_BYTES = 2 * MAX_WHOLE_BYTES;

@@ -1,7 +1,7 @@
 import type { AuthorizeRequest, Origins, Permission } from '@doyen/core/websocket';
 import type { Actions, Immutable, ReplicatedOptions } from '../replicated/index.ts';
 
-/** What a room's `authorize` receives: the same as a signaling server's, and more. */
+/** The argument of a room's `authorize`. It extends that of a signaling server's `authorize`. */
 export interface RoomRequest extends AuthorizeRequest {
   /** The room's name, or `undefined` if it has a `secret`, because anyone can give a private room any name. */
   readonly cluster: string | undefined;
@@ -15,7 +15,7 @@ export interface RoomChange<State> extends Pick<RoomRequest, 'room' | 'cluster'>
   readonly value: Immutable<State>;
 }
 
-/** Says which room an error belongs to. Both fields are `undefined` if it is not one room's. */
+/** The room in which an error occurred. Both fields are `undefined` for a server-wide error. */
 export interface RoomErrorContext {
   /** The room's id, as `authorize` receives it. */
   readonly room: string | undefined;
@@ -39,11 +39,14 @@ export interface BaseServerOptions<State, A extends Actions<State>>
     request: RoomRequest,
   ) => boolean | Permission | Promise<boolean | Permission>;
   /**
-   * Copies what you need of a room to your own tables. It is called at most once a second, and always for the
-   * last change. It also runs when a room opens in which a call has succeeded, which repairs a crash or a storage outage.
+   * Called when a room's state has been saved, so that you can copy parts of it to your own tables.
+   * It runs at most once a second, and always for the last change. Once an action has succeeded in
+   * a room, it also runs whenever that room opens, in case a crash or a storage outage made it miss
+   * a change.
    *
-   * It delays no action, and its calls for one room do not overlap. If one throws, or is still running after 30 s,
-   * `onError` is called and it is retried with the latest value, for up to 10 minutes after the last visitor has left.
+   * Actions do not wait for it, and its calls for one room do not overlap. If a call throws, or is
+   * still running after 30 s, `onError` is called. The call is then retried with the latest value,
+   * for up to 10 minutes after the last visitor has left.
    */
   readonly onChange?: (change: RoomChange<NoInfer<State>>) => unknown;
   /**

@@ -10,10 +10,15 @@ export interface UpgradeRequest {
   readonly headers: Headers;
 }
 
-/** What is known of a visitor before its ticket. */
+/** The part of the argument of `authorize` that is known before the visitor sends its ticket. */
 export type Client = Omit<RoomRequest, 'token' | 'cluster'>;
 
-/** Applies `origins`. A browser sends its cookies with a WebSocket request from any page (D31). */
+/**
+ * Checks a request against the `origins` option (D31).
+ *
+ * A browser sends its cookies with a WebSocket request even if another site's page makes it, so
+ * that page could act as the user. `origins: '*'` admits such pages, but removes the credentials.
+ */
 export function applyOriginPolicy(
   room: string,
   { host, address, headers }: UpgradeRequest,
@@ -23,7 +28,9 @@ export function applyOriginPolicy(
   const client: Client = { room, origin, address, headers: new Headers(headers) };
   if (origins === '*' && !isOriginAllowed({ origin, host }, undefined))
     for (const name of ['cookie', 'authorization']) client.headers.delete(name);
-  // In development, the page and the room have different ports. A proxy can make a public server look local too.
+  // In development, the page and the server have different ports, so a local server accepts any
+  // local origin by default. A public server behind a proxy can also see a loopback `Host` header,
+  // so a request with a proxy's headers does not count as local.
   const isLocal = isLoopback(`http://${host}`) && !PROXY_HEADERS.some((name) => headers.has(name));
   const isExempt = !origins && isLocal && isLoopback(origin ?? '');
   return { client, isOriginAllowed: isExempt || isOriginAllowed({ origin, host }, origins) };
@@ -40,7 +47,10 @@ export function originError({ host, headers }: UpgradeRequest, origins?: Origins
 
 export const REFUSED_ORIGIN = 'refused-origin';
 
-/** Returns `undefined` for a private room, because anyone can give one any name. */
+/**
+ * Returns the room's name if its id is derived from that name alone. For a private room, it returns
+ * `undefined`: anyone can create one with any name, so the application must not rely on the name.
+ */
 export function publicNameOf(room: string, cluster: string): string | undefined {
   return roomIdOf(cluster) === room ? cluster : undefined;
 }
