@@ -10,8 +10,8 @@ import { findOutage } from './storage.ts';
 export class ErrorLog {
   readonly #report: ReturnType<typeof reporterOf>;
   /**
-   * The rooms for which each error has been reported since `clear()`. While a fault lasts, every
-   * attempt of every page fails in the same way.
+   * The errors that were reported since `clear()`, each with the rooms that it was reported for.
+   * During an outage, every reconnect fails in the same way, which would flood the log.
    */
   readonly #reported = new Map<string, Set<string | undefined>>();
   readonly #refusals = new FaultWarnings();
@@ -26,14 +26,15 @@ export class ErrorLog {
     else this.#reportOnce(error, context);
   };
 
-  /** Lets the errors so far be reported again. */
+  /** Forgets what has been reported, so that a lasting problem appears in the log again. */
   clear(): void {
     this.#reported.clear();
   }
 
   #reportOnce(error: unknown, context: typeof NO_ROOM): void {
     const { code, message } = Object(error);
-    // These quote the request, so anyone could make each of them different.
+    // The message of a refusal quotes the request. A client could make each one different, and get
+    // past the check for duplicates below, so refusals also have a rate limit.
     const isRefusal = code === REFUSED_ORIGIN || code === REFUSED_REQUEST;
     if (isRefusal && !this.#refusals.admit({ code, message }, performance.now())) return;
     const key = error instanceof Error ? `${message} ${code}` : inspect(error);
@@ -45,5 +46,8 @@ export class ErrorLog {
   }
 }
 
-/** Anyone can invent rooms, and may be able to make `authorize` throw for each. */
+/**
+ * The number of rooms for which the same error is reported. Without a limit, a client that can make
+ * `authorize` throw could flood the log by making up room names.
+ */
 const MAX_REPORTED_ROOMS = 100;

@@ -1,4 +1,5 @@
-// How instances reach each other. Every request is an upgrade, because `attach()` leaves all others to the application.
+// Requests between the instances of a room server. Even commands are sent as HTTP upgrades, because
+// `attach()` listens only for upgrades, and leaves ordinary requests to the application.
 import http, { type IncomingMessage, type OutgoingHttpHeaders, type Server } from 'node:http';
 import https from 'node:https';
 import { isIPv6 } from 'node:net';
@@ -6,7 +7,10 @@ import { networkInterfaces } from 'node:os';
 import { type Duplex, pipeline } from 'node:stream';
 import type { Instance } from './storage.ts';
 
-/** The receiver's id, which proves that an instance has sent the request (D43). */
+/**
+ * Carries the receiving instance's id. That id is published only in the database, so knowing it
+ * proves that the sender is another instance (D43).
+ */
 export const INSTANCE_HEADER = 'doyen-instance';
 /** The request's {@link Purpose}, as URL-encoded JSON. */
 export const PURPOSE_HEADER = 'doyen-purpose';
@@ -27,7 +31,8 @@ export async function forward(
   owner: Instance,
   purpose: Purpose,
 ): Promise<void> {
-  // Node throws for a `Trailer` header without a body, and the visitor must not choose the purpose.
+  // Three headers are left out. `Host` travels in the purpose, `Trailer` makes Node throw for a
+  // request without a body, and a visitor's own purpose header could forge a command.
   const { host, trailer, [PURPOSE_HEADER]: forged, ...headers } = given;
   const { response, upgraded } = await send(owner, url, headers, purpose, FORWARD_MS);
   if (!upgraded) return respond(socket, response.statusCode ?? 503);
@@ -39,7 +44,8 @@ export async function forward(
 
 /** Resolves once an instance has executed a command. */
 export async function command(instance: Instance, room: string, purpose: Command): Promise<void> {
-  // This form of a path can name any room by its id. The instance may serve another `path` than this one.
+  // Only the room's id is known here, and `private:<id>` addresses any room, even a public one. The
+  // base path comes from the receiver's URL, because its `path` option may differ from this one's.
   const path = `${instance.url.replace(ORIGIN, '')}/private:${room}`;
   const headers = { connection: 'upgrade', upgrade: 'websocket' };
   const { response, upgraded } = await send(instance, path, headers, purpose, COMMAND_MS);
@@ -64,7 +70,10 @@ export function guessUrl(server: Server): string | null {
   return `${scheme}://${isIPv6(host) ? `[${host}]` : host}:${bound.port}`;
 }
 
-/** A link-local address leads only to a container's own host. */
+/**
+ * Returns this machine's first external IPv4 address. It skips link-local addresses (169.254.x.x),
+ * which some containers have, because other machines cannot reach those.
+ */
 function ownAddress(): string {
   const addresses = Object.values(networkInterfaces()).flatMap((each) => each ?? []);
   const found = addresses.find(
@@ -78,7 +87,11 @@ interface Answer {
   readonly upgraded?: Duplex;
 }
 
-/** Rejects unless the instance upgrades, has executed the command, refuses the handshake, or is busy or closing. */
+/**
+ * Sends a request to another instance. It resolves for the responses that an instance gives: an
+ * upgrade, 204 (command executed), 400 (invalid handshake) and 503 (busy or closing). Any other
+ * status means that the URL leads to the wrong server, so it rejects.
+ */
 function send(
   { id, url }: Instance,
   path: string,
@@ -87,7 +100,8 @@ function send(
   timeoutMs: number,
 ): Promise<Answer> {
   const encoded = encodeURIComponent(JSON.stringify(purpose));
-  // These come first, because Node ignores the headers beyond its limit.
+  // Node ignores the headers beyond its limit. If these two came last, a visitor could get them
+  // dropped by sending many headers of its own.
   const headers = { [INSTANCE_HEADER]: id, [PURPOSE_HEADER]: encoded, ...given };
   return new Promise<Answer>((resolve, reject) => {
     const request = (url.startsWith('https:') ? https : http).request(url, {
@@ -95,7 +109,7 @@ function send(
       headers,
       agent: false,
     });
-    // The kernel of a frozen process still accepts connections.
+    // The kernel accepts connections even for a frozen process, so only a timeout detects one.
     const timer = setTimeout(() => request.destroy(new Error('it did not answer')), timeoutMs);
     request.on('error', reject).on('close', () => clearTimeout(timer));
     request.on('upgrade', (response, upgraded, head) => {
@@ -119,5 +133,5 @@ function send(
 /** The start of a URL, up to its path. */
 export const ORIGIN = /^\w+:\/\/[^/\s]+/;
 const FORWARD_MS = 2000;
-/** Vacating a room waits for the database. */
+/** Longer than `FORWARD_MS`, because an instance waits for the database when it vacates a room. */
 const COMMAND_MS = 4000;

@@ -1,4 +1,5 @@
-// What the log says about mistakes in a deployment. A page sees only that its socket has failed.
+// Errors for common mistakes in a deployment. A page sees only that its socket has failed, so the
+// server's log has to explain the cause.
 import type { IncomingMessage } from 'node:http';
 import { formatValue } from '@doyen/core/internal';
 

@@ -1,4 +1,5 @@
-// A room as its storage has it, for the operations that do not open it.
+// The stored form of a room, for listing, reading and importing it without starting its node.
+
 import { decodeEpoch, SERVER_ID } from '@doyen/core/internal';
 import { savedValueOf } from '../replicated/runtime/journal-entries.ts';
 
@@ -6,7 +7,7 @@ import { savedValueOf } from '../replicated/runtime/journal-entries.ts';
 export interface RoomData {
   /** The room's name, even if it has a `secret`. */
   readonly cluster: string;
-  /** The node's epoch, unless it has yet to store one. */
+  /** The node's encoded epoch, or `null` if it has not stored one yet. */
   readonly record: Uint8Array | null;
   readonly entries: readonly string[];
 }
@@ -21,8 +22,13 @@ export function clusterOf(journalKey: string): string {
   return journalKey.slice(0, -keysOf('').journal.length);
 }
 
-/** @throws DoyenError `storage-corrupt` if a server could not open the room either. */
+/**
+ * Returns a room's saved value and version.
+ *
+ * @throws DoyenError `storage-corrupt` if the room is too damaged for a server to open.
+ */
 export async function decodeRoom({ record, entries }: RoomData) {
+  // The epoch is not needed here, but decoding it throws if the record is damaged.
   decodeEpoch(record);
   return savedValueOf(entries);
 }
