@@ -17,7 +17,7 @@ const counter = {
 
 beforeEach(() => {
   vi.useFakeTimers();
-  // Its messages would arrive in real time.
+  // Fake timers do not control a MessageChannel, so its messages would arrive in real time.
   vi.stubGlobal('MessageChannel', undefined);
 });
 

@@ -1,4 +1,4 @@
-// Rooms with probes and switches, which tests reach at /control.
+// A Worker whose rooms tests can inspect and inject faults into, through requests to /control.
 import { deleteRoom, durableRoom, handleRoom, removeMembers } from '@doyen/room/cloudflare';
 import { optionsOf, probes } from '../server/probes.js';
 

@@ -54,7 +54,7 @@ test("D44: attach() leaves the app's routes and sockets alone, and those of sign
   expect(await dial('/rooms/a/chat')).toBe('open');
   expect(await dial(`/v1/rooms/${roomIdOf('list')}`)).toBe('open');
   expect(await dial('/', 'vite-hmr')).toBe('open');
-  // Nobody wants this socket. Its reset would otherwise be an uncaught exception.
+  // No listener handles this socket's path. Resetting it must not cause an uncaught exception.
   const stray = connect(port, '127.0.0.1');
   stray.write(
     'GET /stray HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n',

@@ -17,7 +17,7 @@ export async function prepareProgram(plugins: BuildOptions['plugins'] = []) {
   return (port: number, vars: Record<string, string>) => startProgram(outfile, port, vars);
 }
 
-/** Makes one file that Node runs from any folder. */
+/** The esbuild options for a self-contained bundle, which Node can run from any folder. */
 export const FOR_NODE = {
   bundle: true,
   format: 'esm',

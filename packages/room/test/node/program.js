@@ -1,4 +1,5 @@
-// A room's server with probes and switches, which tests reach over IPC. It uses `DATABASE_URL` or `DIRECTORY`.
+// A room server that tests can inspect and inject faults into, over IPC. It stores its rooms in
+// `DATABASE_URL` or `DIRECTORY`.
 import files from 'node:fs/promises';
 import path from 'node:path';
 import { createRoomServer } from '@doyen/room/node';
@@ -86,7 +87,8 @@ try {
   };
   process.send([0, (await rooms.listen({ port: Number(PORT) })).port]);
 } catch (error) {
-  // As a Durable Object does, it answers with the error from its options.
+  // Invalid options make a Durable Object answer with the error. Do the same here, so that one test
+  // covers both platforms.
   commands = { stored: () => String(error) };
   process.send([0, Number(PORT)]);
 }

@@ -4,12 +4,15 @@ import type { Site } from '../server/site.ts';
 
 const PATIENTLY = { timeout: 40_000, interval: 100 };
 
-/** Three devices that keep taking numbered tickets with `final`. Every ticket that was confirmed must stay so. */
+/**
+ * Starts three devices that keep taking numbered tickets with `final`, to check that the server
+ * never loses or reorders a call that it has confirmed.
+ */
 export async function takeTickets(
   site: Pick<Site, 'visit'>,
   { expect, onTestFinished }: TestContext,
 ) {
-  // Without saved copies, a device that leaves cannot repair what the server has lost.
+  // Saved copies are turned off, because they could restore what the server lost and hide a bug.
   const visit = (user: string) => site.visit(user, { persist: false });
   const rooms = await Promise.all(['ann', 'bob', 'cat'].map(visit));
   const confirmed: { user: string; item: string; number: number }[] = [];
@@ -19,7 +22,7 @@ export async function takeTickets(
       const [user, item] = [room.user, `${room.user}${count}`];
       await room.actions.add(item, { final: true }).then(
         (number) => confirmed.push({ user, item, number }),
-        // It may or may not have run.
+        // A call that fails with one of these codes may or may not have run.
         (error) => expect(error.code).toMatch(/interrupted|timeout|left/),
       );
       await sleep(20);
@@ -47,7 +50,7 @@ export async function takeTickets(
     rooms,
     confirmed,
     progress,
-    /** Checks, through a new device, that each confirmed ticket has the place that it was told. */
+    /** Checks on a new device that each confirmed ticket is at the position its call returned. */
     async check(): Promise<void> {
       await progress();
       await stop();

@@ -37,7 +37,9 @@ test("D42: the workers of Node's cluster module forward to each other, although 
   const env = { DATABASE_URL: await postgres.createDatabase() };
   const primary = spawn(process.execPath, [outfile], { env });
   // Workers exit when their primary has gone, and only then are its pipes closed.
-  context.onTestFinished(async () => void (await (primary.kill() && once(primary, 'close'))));
+  context.onTestFinished(async () => {
+    if (primary.kill()) await once(primary, 'close');
+  });
   const errors: string[] = [];
   createInterface(primary.stderr).on('line', (line) => errors.push(line));
   const [port] = await once(createInterface(primary.stdout), 'line');

@@ -1,4 +1,4 @@
-// Several processes share one database, behind a balancer that takes turns.
+// Several processes share one database, behind a round-robin load balancer.
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { roomIdOf } from '@doyen/core/websocket';
@@ -101,7 +101,7 @@ test.concurrent('D41, D32: a frozen owner that resumes confirms and reports noth
   const servers = await Promise.all([start(), start()]);
   const tickets = await takeTickets(site, context);
   const owner = await ownerAmong(servers);
-  // Just after a call of onChange, the next one is waiting for its turn.
+  // Calls of onChange are a second apart, so right after one, the next is still waiting to start.
   const { length } = await owner.ask('changes');
   await expect.poll(() => owner.ask('changes'), { ...SOON, interval: 10 }).not.toHaveLength(length);
   owner.unlist();
@@ -166,7 +166,7 @@ test.concurrent.for([
     const bob = await second.visit('bob');
     await bob.actions.add('bob', { final: true });
     await ann.actions.add('ann', { final: true });
-    // Only the server that Bob is on can tell him.
+    // Bob sees Ann's call only if it has run on his instance, which now owns the room.
     await expect.poll(() => bob.value.includes('ann') || !isSafe, SOON).toBe(true);
     await sleep(1000);
     const hasGivenUp = (await first.ask('errors')).includes('storage-failed');
@@ -236,7 +236,8 @@ test.concurrent('D42, D31: the owner authorizes a forwarded visitor as it arrive
 test.concurrent('D42: a failure to forward names instanceUrl', async (context) => {
   const { start } = await setUp(context);
   const other = await start();
-  // As when every machine has guessed its own loopback address.
+  // The owner publishes a URL that leads to the other instance itself. The same happens when every
+  // machine publishes its loopback address.
   const owner = await start({ INSTANCE_URL: `ws://${other.host}` });
   await owner.visit('ann');
   await context.expect(other.intrude([])).rejects.toThrow('503');

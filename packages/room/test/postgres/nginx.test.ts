@@ -16,7 +16,7 @@ const CLUSTER = 'team/plan';
 /** This differs from nginx's own address. Linux routes all of 127.0.0.0/8 to loopback. */
 const PAGE_ADDRESS = '127.0.0.7';
 
-/** These are the names that the guide leaves to the app. They report to the test. */
+/** Stubs for the names that the guide expects the app to define. They report to the test. */
 const PLACEHOLDERS = `
   const options = {
     initial: [],

@@ -83,7 +83,7 @@ export function admissionTests(start: StartSite): void {
     await earlier.actions.add('before');
     await earlier.node.leave();
     let token = 'stale';
-    // The denial arrives before this disk has been read.
+    // Slow down the device's storage, so that the denial arrives before its copy has been read.
     const delays = [1500];
     const open = store.journal.bind(store);
     store.journal = (key) => {
@@ -216,7 +216,7 @@ export function admissionTests(start: StartSite): void {
     }
     await expect.poll(() => hoarders.filter(isOpen).length, SOON).toBe(4);
     expect(await hoarders.find((hoarder) => !isOpen(hoarder))?.code).toBe(4429);
-    // Age is what tells these messages from an honest one.
+    // Eviction weighs size times age, so let these messages grow older than the honest one.
     await sleep(2000);
     const received = once(bob.node.channel('files'), 'message');
     await ann.node.channel('files').send('bob', new Uint8Array(10 * 1024 * 1024));

@@ -170,7 +170,7 @@ export function applicationTests(start: StartSite): void {
     const { expect } = context;
     const site = await start(context);
     const [ann, bob] = [await site.visit('ann'), await site.visit('bob')];
-    // A failing call is always due again.
+    // A failing onChange is retried, so from now on another call is always pending.
     await site.ask('setChangeMode', 'throwing');
     await ann.actions.add('gone');
     await expect.poll(() => callsOf(site), SOON).not.toEqual([]);

@@ -47,7 +47,7 @@ export function forgeryTests(start: StartSite): void {
     const bob = await site.visit('bob');
     const { engine } = bob.node;
     const send = engine.send.bind(engine);
-    // Precedes his real call with a replay in Ann's name, for the same ballot.
+    // Before Bob's real call, send a forged replay in Ann's name, with the same ballot.
     engine.send = (outgoing) => {
       const text = new TextDecoder().decode(outgoing.data as Uint8Array);
       if (!text.includes('"type":"calls"')) return send(outgoing);

@@ -18,8 +18,8 @@ export function loadTests(start: StartSite): void {
     for (const packets of attacks) {
       for (const data of packets)
         bob.node.engine.send({ channel: REPLICATION_CHANNEL, to: SERVER_ID, data, epoch: 0 });
-      // A call that fails leaves the room unused. Its answer shows that the packets have been
-      // handled.
+      // The answer to this call shows that the server has handled the packets before it. The call
+      // is one that fails, so that the room still counts as unused for the next attack.
       await expect(bob.actions.fail(undefined, { final: true })).rejects.toThrow('Failed');
     }
     expect(await site.ask('longestParsed')).toBeLessThan(64 * 1024);

@@ -1,4 +1,4 @@
-// A room's options with probes and switches, for a server on any platform.
+// Room options for any platform, with hooks that let tests inspect the server and inject faults.
 const timers = new Set();
 const errors = [];
 const reports = [];

@@ -12,7 +12,7 @@ import { joinRoom, type RoomOptions } from '../../src/index.ts';
 export interface ServerProcess {
   readonly port: number;
   kill(): Promise<unknown>;
-  /** Ends it as a deploy does. */
+  /** Shuts the server down, as a deploy would. */
   stop(): Promise<unknown>;
   // biome-ignore lint/suspicious/noExplicitAny: each command has its own result.
   ask(command: string, room?: string, value?: unknown): Promise<any>;
@@ -49,7 +49,7 @@ export function createFolder({ onTestFinished }: Lifetime): string {
   return folder;
 }
 
-/** Runs a server of its own until the test ends. */
+/** Starts a server for one test, and stops it when that test ends. */
 export async function startSite(platform: Platform, context: Lifetime) {
   const start = await platform(createFolder(context));
   let server = await start(0, {});

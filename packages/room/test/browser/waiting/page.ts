@@ -23,7 +23,7 @@ const page = {
     room.actions.add(item).catch(() => undefined);
     return room.pending;
   },
-  /** Makes one call in each event of an unload. The second finds the first one's write unfinished. */
+  /** Makes a call in each unload event. The second is made while the first is still being saved. */
   callOnUnload(): void {
     addEventListener('pagehide', () => page.click('pagehide'));
     document.addEventListener('visibilitychange', () => page.click('visibilitychange'));
