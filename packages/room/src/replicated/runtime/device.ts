@@ -18,6 +18,7 @@ export async function identifyDevice({
 }: FeatureHost): Promise<string> {
   const { topology, host } = engine;
   if (topology.device !== undefined) return topology.device;
+  // Without the key, the fallback below identifies the device.
   const reading = storedBrowserKey().catch(() => null);
   const key = await within(BROWSER_KEY_MS, reading, { clock: host });
   // The key itself would let peers recognize this browser in other clusters.
