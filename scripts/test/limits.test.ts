@@ -18,7 +18,7 @@ for (const file of sources) {
 test('every documented limit exists in the code', () => {
   const documented = [
     ...document.matchAll(
-      /`([A-Z0-9_]*MAX(?:_[A-Z]+)*|[a-z]+[A-Za-z]+(?:Max|Ms|PerSec|PerMin|Burst))`/g,
+      /`([A-Z0-9]+(?:_[A-Z]+)+|[a-z]+[A-Za-z]+(?:Max|Ms|PerSec|PerMin|Burst))`/g,
     ),
   ];
   expect(documented.length).toBeGreaterThan(0);
