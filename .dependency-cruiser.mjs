@@ -5,7 +5,9 @@ const MACHINE = `${CORE}engines/mesh/machine/`;
 const ROOM = '^packages/room/src/';
 const ROOM_SERVER = `${ROOM}(server|cloudflare|node)/`;
 
-/** The machine's layers, lowest first. Files outside them, such as machine.ts, may import any layer. */
+/**
+ * The machine's layers, lowest first. Files outside them, such as machine.ts, may import any layer.
+ */
 const MACHINE_LAYERS = [
   'wire/',
   'links/',
@@ -23,7 +25,10 @@ function only(name, scope, from, allowed) {
   };
 }
 
-/** Makes one rule per folder from a table of what each may import. Unlisted folders may import only `common`. */
+/**
+ * Makes one rule per folder from a table of what each may import. Unlisted folders may import only
+ * `common`.
+ */
 function folders(name, scope, common, table) {
   const listed = Object.keys(table).map((folder) => `${scope}${folder}/`);
   return [

@@ -139,7 +139,8 @@ async function printMemory({ site, count }) {
 async function crash({ site, way }) {
   return withTabs({ site, way, tabs: 3 }, async (leader, caller) => {
     const id = await caller.evaluate(() => globalThis.askWho());
-    // Chromium throttles the timers of a hidden tab to one per second, which would delay the polling.
+    // Chromium throttles the timers of a hidden tab to one per second, which would delay the
+    // polling.
     await caller.show();
     const act = await leader.crashing();
     const answered = caller

@@ -48,7 +48,9 @@ export async function run({ isSmoke }) {
   process.exit();
 }
 
-/** Resolving hundreds of `.local` candidates in one browser would be measured along with the rooms. */
+/**
+ * Resolving hundreds of `.local` candidates in one browser would be measured along with the rooms.
+ */
 export function launchWithoutMdns() {
   const options = headlessOptions();
   const args = options.args.map((flag) =>
@@ -113,7 +115,9 @@ export async function startServers() {
   return `http://127.0.0.1:${port}/?${new URLSearchParams({ peerPort, relayPort })}`;
 }
 
-/** Signaling for the bare mesh. It announces a newcomer to each member, and forwards their signals. */
+/**
+ * Signaling for the bare mesh. It announces a newcomer to each member, and forwards their signals.
+ */
 function startRelay() {
   const rooms = new Map();
   return new WebSocketServer({ host: '127.0.0.1', port: 0 }).on('connection', (socket, { url }) => {

@@ -36,7 +36,10 @@ const STORIES = {
   },
 };
 
-/** Measures whether a job keeps running, rather than who leads. `--full` adds a story of eight minutes. */
+/**
+ * Measures whether a job keeps running, rather than who leads. `--full` adds a story of eight
+ * minutes.
+ */
 export async function run({ isSmoke, isSmall, isFull }) {
   const site = await openSite();
   const browser = await launchBrowser();

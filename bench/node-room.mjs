@@ -85,7 +85,10 @@ async function measureRate(clients, durationMs) {
   return (1000 * count) / (performance.now() - startedAt);
 }
 
-/** Unless a fault says so, the balancer has no health checks, and keeps sending sockets to the former owner. */
+/**
+ * Unless a fault says so, the balancer has no health checks, and keeps sending sockets to the
+ * former owner.
+ */
 const FAULTS = {
   'the owner is replaced in a deploy': ({ owner, unlist }) => unlist() && owner.end('SIGTERM'),
   'the owner is killed': ({ owner }) => owner.end(),

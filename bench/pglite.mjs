@@ -119,7 +119,9 @@ class Database {
     this.#url = site.url('pglite', { contender, storage });
   }
 
-  /** Replaces closed tabs, waits until they get answers, and brings a follower to the foreground. */
+  /**
+   * Replaces closed tabs, waits until they get answers, and brings a follower to the foreground.
+   */
   async fill() {
     while (this.#tabs.length < this.#size) {
       const tab = await this.#browser.open(this.#url, () => undefined);

@@ -1,7 +1,8 @@
-// Everybody moves a cursor 60 times a second, whose position is the time of the move. A delay runs from
-// a move until another member has that position or a later one, so it includes coalescing.
-// Direct links connect Chromium profiles on this machine, beside a bare mesh that sends every 50 ms.
-// The server's visitors share this process, 50 ms from workerd, so the least possible delay is 100 ms.
+// Everybody moves a cursor 60 times a second, whose position is the time of the move. A delay runs
+// from a move until another member has that position or a later one, so it includes coalescing.
+// Direct links connect Chromium profiles on this machine, beside a bare mesh that sends every
+// 50 ms. The server's visitors share this process, 50 ms from workerd, so the least possible delay
+// is 100 ms.
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createSecret } from '@doyen/webrtc';

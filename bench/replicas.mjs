@@ -1,9 +1,10 @@
-// Failover among real processes on loopback: Doyen over `websocket()`, etcd's own Raft leader, and three clients
-// of `etcdctl lock` on a healthy etcd. Every product has its default settings.
+// Failover among real processes on loopback: Doyen over `websocket()`, etcd's own Raft leader, and
+// three clients of `etcdctl lock` on a healthy etcd. Every product has its default settings.
 //
-// A failover lasts from the signal until a survivor prints that it leads: a `lead()` job's first line, etcd's
-// "became leader" log line, or the key that `etcdctl lock` prints. Lines are timed as they arrive, not polled.
-// Each sample has new processes. The contenders mostly wait, so they take each sample at the same time.
+// A failover lasts from the signal until a survivor prints that it leads: a `lead()` job's first
+// line, etcd's "became leader" log line, or the key that `etcdctl lock` prints. Lines are timed as
+// they arrive, not polled. Each sample has new processes. The contenders mostly wait, so they take
+// each sample at the same time.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { provide } from '../scripts/program.mjs';
 import { etcd, etcdctl } from '../test-support/brokers/etcd.mjs';
@@ -50,7 +51,9 @@ const PAUSE = {
   measure: countFailovers,
 };
 
-/** How quickly a replica that crashes or hangs is replaced, and whether one that only pauses is too. */
+/**
+ * How quickly a replica that crashes or hangs is replaced, and whether one that only pauses is too.
+ */
 export async function run({ isSmoke, isSmall }) {
   await provide(etcd, etcdctl);
   const faults = isSmoke ? [{ ...KILL, contenders: CONTENDERS }] : [KILL, HANG, PAUSE];
@@ -90,7 +93,10 @@ async function timeFailover(cluster, signal, victimCount = 1) {
   return (successor().electedAt - signaledAt) / 1000;
 }
 
-/** Pauses whichever replica leads, and counts the pauses during or soon after which another is elected. */
+/**
+ * Pauses whichever replica leads, and counts the pauses during or soon after which another is
+ * elected.
+ */
 async function countFailovers(cluster) {
   let count = 0;
   for (let pause = 0; pause < PAUSES; pause += 1) {

@@ -1,6 +1,7 @@
-// A room with a `server` and no `signaling`, beside a minimal Durable Object that saves and broadcasts.
-// Both run in one workerd, behind a proxy that makes each round trip 100 ms. Every visitor is a device
-// with its own socket, and all of them share this process. bench/README.md describes each measurement.
+// A room with a `server` and no `signaling`, beside a minimal Durable Object that saves and
+// broadcasts. Both run in one workerd, behind a proxy that makes each round trip 100 ms. Every
+// visitor is a device with its own socket, and all of them share this process. bench/README.md
+// describes each measurement.
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { KEEPALIVE_MS, SETTLE_MS } from './quiet/times.mjs';

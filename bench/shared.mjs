@@ -15,7 +15,10 @@ const PARALLEL = 32;
 const FULL = { runs: 5, calls: 4000, events: 30_000, failoverTabs: 50 };
 const SMOKE = { runs: 1, calls: 32, events: 100, failoverTabs: 2 };
 
-/** Measures `shared()`: the only tab, throughput, large results, events and failover among many tabs. */
+/**
+ * Measures `shared()`: the only tab, throughput, large results, events and failover among many
+ * tabs.
+ */
 export async function run({ isSmoke }) {
   const browser = await launchBrowser();
   const site = await openSite();
@@ -43,8 +46,9 @@ function ask(tab, ...args) {
 }
 
 /**
- * Each run loads a new tab once the previous one has closed. The setups share one bundle, so the time to
- * the first answer starts after the page has loaded. It leaves out the library's download and parsing.
+ * Each run loads a new tab once the previous one has closed. The setups share one bundle, so the
+ * time to the first answer starts after the page has loaded. It leaves out the library's download
+ * and parsing.
  */
 async function printOnlyTab(openTab, { runs, calls }) {
   const rows = Object.keys(SETUPS).map((setup) => ({ setup, times: [], rates: [[], []] }));

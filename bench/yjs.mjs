@@ -1,5 +1,5 @@
-// Each provider uses its defaults, once on a plain WebSocket and once on `sharedSocket()`. The servers
-// run in this process, on loopback.
+// Each provider uses its defaults, once on a plain WebSocket and once on `sharedSocket()`. The
+// servers run in this process, on loopback.
 import { printSocketSizes } from './tabs/bundles.mjs';
 import { printBurst, printLoading, printTyping } from './tabs/documents.mjs';
 import { printHocuspocusBurst, printHocuspocusSockets } from './tabs/hocuspocus.mjs';

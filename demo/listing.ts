@@ -6,7 +6,10 @@ import type { Plugin } from 'vite';
 const MARKER = /<!-- listing: (\S+) -->/;
 const THEMES = { light: 'github-light-high-contrast', dark: 'github-dark-default' };
 
-/** Replaces `<!-- listing: FILE -->` with that file, highlighted, so that a page shows the code it runs. */
+/**
+ * Replaces `<!-- listing: FILE -->` with that file, highlighted, so that a page shows the code it
+ * runs.
+ */
 export function listing(): Plugin {
   return {
     name: 'listing',

@@ -11,7 +11,10 @@ export const PAGES = {
   'database.html': 'Database',
 };
 
-/** Replaces `<!-- navigation -->` in each page, so that all have the same one before any script runs. */
+/**
+ * Replaces `<!-- navigation -->` in each page, so that all have the same one before any script
+ * runs.
+ */
 export function navigation(): Plugin {
   return {
     name: 'navigation',

@@ -10,7 +10,8 @@ export default defineConfig({
   timeout: 90_000,
   // Generous enough for a loaded machine. The tests assert ordering, not timing.
   expect: { timeout: 30_000 },
-  // For `npm test`. The line reporter names each test as it starts, which identifies one that hangs.
+  // For `npm test`. The line reporter names each test as it starts, which identifies one that
+  // hangs.
   reporter: process.env['PLAYWRIGHT_JSON_OUTPUT_NAME'] ? [['line'], ['json']] : [['list']],
   // Without a GPU, every pixel and frame costs CPU time.
   use: {

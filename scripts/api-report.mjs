@@ -1,4 +1,5 @@
-// Checks each entry point's published types against its report in packages/*/api. `--update` rewrites the reports.
+// Checks each entry point's published types against its report in packages/*/api. `--update`
+// rewrites the reports.
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { CompilerState, Extractor, ExtractorConfig } from '@microsoft/api-extractor';

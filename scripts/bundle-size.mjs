@@ -27,8 +27,8 @@ export const APPS = {
 const OPTIONAL_CHUNKS = new Set(['without-locks']);
 
 /**
- * Returns the gzipped bytes that a Vite production build downloads before its first call can succeed.
- * The packages must be built.
+ * Returns the gzipped bytes that a Vite production build downloads before its first call can
+ * succeed. The packages must be built.
  *
  * @param {Record<string, string[]>} imports
  */

@@ -3,8 +3,8 @@ import path from 'node:path';
 import { chromium } from 'playwright-core';
 
 /**
- * Matches the host of the default STUN server, which tests and benchmarks must never contact or look
- * up. WebRTC appends a dot to the name, so a rule without the wildcard would have no effect.
+ * Matches the host of the default STUN server, which tests and benchmarks must never contact or
+ * look up. WebRTC appends a dot to the name, so a rule without the wildcard would have no effect.
  */
 export const PUBLIC_STUN_HOST = 'stun.cloudflare.com*';
 

@@ -1,5 +1,6 @@
-// A private internet made of Linux network namespaces, for tests and benchmarks. It has no route to the real one.
-// Its public addresses are in 198.18.0.0/15, which is reserved for testing, because TURN refuses private ones.
+// A private internet made of Linux network namespaces, for tests and benchmarks. It has no route to
+// the real one. Its public addresses are in 198.18.0.0/15, which is reserved for testing, because
+// TURN refuses private ones.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,12 +15,15 @@ import { coturn, iproute2, nftables, python } from './network-programs.mjs';
 export const SERVER_ADDRESS = '198.18.0.1';
 export const TURN_SERVER = { urls: `turn:${SERVER_ADDRESS}`, username: 'test', credential: 'test' };
 
-/** A Chromium flag. mDNS names do not resolve across subnets, so hosts must publish their addresses. */
+/**
+ * A Chromium flag. mDNS names do not resolve across subnets, so hosts must publish their addresses.
+ */
 export const NO_MDNS = '--disable-features=WebRtcHideLocalIpsWithMdns';
 
 /**
- * Every NAT admits only replies. A `home` keeps a socket's port, so STUN is enough. A `symmetric` one picks a
- * port for each destination, and an `office` blocks UDP, so both need TURN. A `dead` one forwards nothing.
+ * Every NAT admits only replies. A `home` keeps a socket's port, so STUN is enough. A `symmetric`
+ * one picks a port for each destination, and an `office` blocks UDP, so both need TURN. A `dead`
+ * one forwards nothing.
  *
  * @typedef {keyof typeof NATS} Nat
  */
@@ -65,7 +69,9 @@ export class Network {
     this.#attach(`host${host}`, 'hub', `198.18.${host}`);
   }
 
-  /** Adds hosts with public addresses, whose packets are subject to `setConditions()`. Call it once. */
+  /**
+   * Adds hosts with public addresses, whose packets are subject to `setConditions()`. Call it once.
+   */
   async addDistantHosts(hosts) {
     const devices = hosts.map((host) => `host${host}=${addressOf(host)}`);
     const command = [pathOf(python), ROUTER, `router=${SERVER_ADDRESS}`, ...devices];
@@ -106,7 +112,10 @@ export class Network {
     this.#setRules(`nat${host}`, natRules(NATS[nat]));
   }
 
-  /** Moves a host behind a NAT to another home. It gets a new interface, and new private and public addresses. */
+  /**
+   * Moves a host behind a NAT to another home. It gets a new interface, and new private and public
+   * addresses.
+   */
   moveHost(host) {
     this.#configure(`host${host}`, 'link delete eth0');
     this.changeNatAddress(host);
@@ -114,7 +123,10 @@ export class Network {
     this.#connect(`host${host}`, `nat${host}`, `172.16.${this.#lastOctet}`);
   }
 
-  /** Adds a cloud VM, which has only a private address. A 1:1 NAT without hairpinning maps its public one. */
+  /**
+   * Adds a cloud VM, which has only a private address. A 1:1 NAT without hairpinning maps its
+   * public one.
+   */
   addCloudHost(host) {
     this.#attach(`nat${host}`, 'hub', `198.18.${host}`);
     this.#attach(`host${host}`, `nat${host}`, `10.0.${host}`);
@@ -129,7 +141,10 @@ export class Network {
     );
   }
 
-  /** Moves the host's NAT to a new public address, which drops its mappings without notifying the host. */
+  /**
+   * Moves the host's NAT to a new public address, which drops its mappings without notifying the
+   * host.
+   */
   changeNatAddress(host) {
     this.#configure(
       `nat${host}`,
@@ -139,7 +154,10 @@ export class Network {
     );
   }
 
-  /** Drops the packets of these protocols that arrive at a host, which can still send. An empty list ends that. */
+  /**
+   * Drops the packets of these protocols that arrive at a host, which can still send. An empty list
+   * ends that.
+   */
   dropInbound(host, protocols) {
     const rules = protocols.map((protocol) => `iifname "eth0" meta l4proto ${protocol} drop;`);
     const chain = `chain in { type filter hook input priority 0; ${rules.join(' ')} }`;
@@ -155,7 +173,9 @@ export class Network {
     await this.#untilRouterAnswers();
   }
 
-  /** Counts the packets from an address that reach a host. Returns a function that reads the count. */
+  /**
+   * Counts the packets from an address that reach a host. Returns a function that reads the count.
+   */
   countPackets(host, address) {
     const chain = `chain in { type filter hook input priority 0; ip saddr ${address} counter; }`;
     this.#setRules(`host${host}`, `table ip count { ${chain}\n}`);
@@ -181,7 +201,10 @@ export class Network {
     return { ...options, executablePath };
   }
 
-  /** Makes a server of this process listen on `SERVER_ADDRESS`, using a socket that a child opens in the hub. */
+  /**
+   * Makes a server of this process listen on `SERVER_ADDRESS`, using a socket that a child opens in
+   * the hub.
+   */
   async listen(server) {
     const script = `const server = net.createServer().listen(0, '${SERVER_ADDRESS}', () => process.send('', server))`;
     const child = spawn(
@@ -206,7 +229,9 @@ export class Network {
     return this.#startCoturn('hub', args);
   }
 
-  /** Starts coturn on a cloud host, with the configuration and the arguments of the Compose file. */
+  /**
+   * Starts coturn on a cloud host, with the configuration and the arguments of the Compose file.
+   */
   startComposeTurn(host, secret) {
     const variables = {
       TURN_SECRET: secret,
@@ -267,7 +292,8 @@ export class Network {
   #bringUp(name, subnet) {
     this.#configure(
       name,
-      // An IPv6 address would appear a moment later, and Chromium aborts requests when addresses change.
+      // An IPv6 address would appear a moment later, and Chromium aborts requests when addresses
+      // change.
       'link set eth0 addrgenmode none',
       `addr add ${subnet}.2/24 dev eth0`,
       'link set eth0 up',

@@ -12,8 +12,8 @@ const SLACK_S = 60;
  * Runs the CPU-bound suites, and only then those with real deadlines, which would otherwise miss
  * them whenever a simulation took the processor.
  *
- * In each phase the longest suites start first. Their `workers` add up to at most `cores`, or one more for
- * real-time suites, which also wait. A suite with more workers than that runs alone.
+ * In each phase the longest suites start first. Their `workers` add up to at most `cores`, or one
+ * more for real-time suites, which also wait. A suite with more workers than that runs alone.
  *
  * @template {Pick<Suite, 'seconds' | 'workers' | 'isRealTime'>} Task
  * @param {Task[]} suites

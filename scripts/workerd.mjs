@@ -11,8 +11,10 @@ import { root } from './workspace.mjs';
  *
  * @param {object} options
  * @param {string} options.folder
- * @param {Pick<import('esbuild').BuildOptions, 'entryPoints' | 'stdin'>} options.source The worker's source.
- * @param {Readonly<Record<string, string>>} options.objects Durable Object class names, keyed by binding.
+ * @param {Pick<import('esbuild').BuildOptions, 'entryPoints' | 'stdin'>} options.source The
+ * worker's source.
+ * @param {Readonly<Record<string, string>>} options.objects Durable Object class names, keyed by
+ * binding.
  * @param {Readonly<Record<string, string>>} [options.vars] Variables and secrets for `env`.
  * @param {string} [options.host] The address to listen on.
  * @param {number} [options.port] Defaults to any free port.
@@ -74,7 +76,10 @@ async function bundle(folder, source) {
   });
 }
 
-/** @param {{ folder: string, objects: Readonly<Record<string, string>>, vars: object, address: string }} options */
+/**
+ * @param {{ folder: string, objects: Readonly<Record<string, string>>, vars: object, address:
+ * string }} options
+ */
 function configOf({ folder, objects, vars, address }) {
   const storage = path.join(folder, 'storage');
   mkdirSync(storage, { recursive: true });

@@ -2,7 +2,9 @@ import { once } from 'node:events';
 import net from 'node:net';
 import { pipeline } from 'node:stream';
 
-/** Starts a round-robin TCP balancer for the ports in `backends`. It knows nothing of their health. */
+/**
+ * Starts a round-robin TCP balancer for the ports in `backends`. It knows nothing of their health.
+ */
 export async function startBalancer() {
   /** @type {number[]} */
   const backends = [];

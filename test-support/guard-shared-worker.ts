@@ -1,5 +1,6 @@
-// Test files that share a worker also share the processor with simulations. A test with real sockets
-// would miss its deadlines there by chance, and a native addon could block every later file.
+// Test files that share a worker also share the processor with simulations. A test with real
+// sockets would miss its deadlines there by chance, and a native addon could block every later
+// file.
 import { Server } from 'node:net';
 
 const ADVICE = 'Add this test file to a real-time suite in scripts/suites.mjs, such as `io`.';

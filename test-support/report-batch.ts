@@ -1,4 +1,5 @@
-// Adds a command to each failure. A plain rerun of a nightly failure would use other seeds, and pass.
+// Adds a command to each failure. A plain rerun of a nightly failure would use other seeds, and
+// pass.
 import path from 'node:path';
 import { beforeEach } from 'vitest';
 import { BATCH, SCHEDULES } from './fault-schedules/schedule-count.ts';

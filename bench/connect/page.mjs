@@ -1,4 +1,5 @@
-// Each contender has a host, and a guest that resolves on the host's first answer. Both return a cleanup function.
+// Each contender has a host, and a guest that resolves on the host's first answer. Both return a
+// cleanup function.
 import { join } from '@doyen/core';
 import { service } from '@doyen/core/service';
 import { joinRoom } from '@doyen/room';

@@ -4,7 +4,10 @@ import { createSignalingServer } from '@doyen/signaling/node';
 import { build } from 'esbuild';
 import { ExpressPeerServer } from 'peer';
 
-/** Creates a site that serves one script and Doyen's signaling, and a PeerJS server. Neither listens yet. */
+/**
+ * Creates a site that serves one script and Doyen's signaling, and a PeerJS server. Neither listens
+ * yet.
+ */
 export async function createServers(pageUrl) {
   const entryPoints = [fileURLToPath(pageUrl)];
   const { outputFiles } = await build({ entryPoints, bundle: true, write: false });
@@ -16,7 +19,8 @@ export async function createServers(pageUrl) {
   const limits = { joinsPerIpPerMin: 100_000 };
   createSignalingServer({ limits, iceServers: [] }).attachAtNewAddress(site);
   const peerServer = createServer();
-  // It starts when mounted in an Express app. Only its WebSocket endpoint is needed, so a stub will do.
+  // It starts when mounted in an Express app. Only its WebSocket endpoint is needed, so a stub will
+  // do.
   ExpressPeerServer(peerServer).emit('mount', {
     request: {},
     response: {},

@@ -1,6 +1,9 @@
 const FRAME_MS = 16;
 
-/** Moves a cursor for `ms`, and returns the delay of each move that the others made meanwhile, and how many updates arrived. */
+/**
+ * Moves a cursor for `ms`, and returns the delay of each move that the others made meanwhile, and
+ * how many updates arrived.
+ */
 export async function moveCursor(presence, ms) {
   const delays = [];
   const seen = new Map();
@@ -20,7 +23,10 @@ export async function moveCursor(presence, ms) {
   return { delays: [...delays], updates };
 }
 
-/** The least that an application would write: it sends the latest position on each channel every 50 ms. */
+/**
+ * The least that an application would write: it sends the latest position on each channel every
+ * 50 ms.
+ */
 export function barePresence(channels) {
   let latest;
   setInterval(() => {

@@ -1,5 +1,6 @@
-// Phones join a waiting host at once and each buy a seat, in virtual time. Each has its own CPU, which the
-// browsers of one machine cannot show, and all share one network. Then every page reloads within a second.
+// Phones join a waiting host at once and each buy a seat, in virtual time. Each has its own CPU,
+// which the browsers of one machine cannot show, and all share one network. Then every page reloads
+// within a second.
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { row, spread, table } from '../statistics.mjs';

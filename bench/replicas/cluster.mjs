@@ -17,10 +17,12 @@ export class Cluster {
   }
 
   /**
-   * Starts a process with only the variables in `env`, so that the shell cannot change its defaults.
+   * Starts a process with only the variables in `env`, so that the shell cannot change its
+   * defaults.
    *
    * @param {string[]} command
-   * @param {{ ready?: RegExp, leads: RegExp, follows?: RegExp }} lines What it prints on each event.
+   * @param {{ ready?: RegExp, leads: RegExp, follows?: RegExp }} lines What it prints on each
+   * event.
    */
   start([file, ...args], { ready, leads, follows }, env = {}) {
     const child = spawn(file, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
@@ -46,7 +48,9 @@ export class Cluster {
     return replica;
   }
 
-  /** Waits until all replicas are ready and exactly one leads. Returns them, with the leader first. */
+  /**
+   * Waits until all replicas are ready and exactly one leads. Returns them, with the leader first.
+   */
   async settle() {
     const leaders = () => this.replicas.filter(({ isLeader }) => isLeader);
     const isSettled = () => this.replicas.every(({ isReady }) => isReady) && leaders().length === 1;

@@ -1,4 +1,5 @@
-// Each function starts a contender's processes in `cluster`, and returns those that compete for leadership.
+// Each function starts a contender's processes in `cluster`, and returns those that compete for
+// leadership.
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import path from 'node:path';
@@ -59,7 +60,9 @@ export async function startEtcdLock(cluster) {
 const nameOf = (port) => `replica-${port}`;
 const urlOf = (port) => `http://127.0.0.1:${port}`;
 
-/** Below the ephemeral range, so that no outgoing socket takes a port before its replica listens. */
+/**
+ * Below the ephemeral range, so that no outgoing socket takes a port before its replica listens.
+ */
 let nextPort = 20_000 + Math.floor(Math.random() * 10_000);
 
 async function freePorts(count) {

@@ -1,4 +1,5 @@
-// What the host of a busy room sends, in the simulator. Its nodes have the settings of `joinRoom()`.
+// What the host of a busy room sends, in the simulator. Its nodes have the settings of
+// `joinRoom()`.
 
 import { simulate } from '@doyen/core/testing';
 import { replicated } from '@doyen/room/replicated';

@@ -13,7 +13,10 @@ import { takeTurns } from './turns.mjs';
 export const SOCKETS = { plain: 'a plain WebSocket', shared: '`sharedSocket()`' };
 
 const PROVIDER = `y-websocket ${versionOf('y-websocket')}`;
-/** Lets Chromium finish closing tabs and starting its spare renderer, which would compete for the CPU. */
+/**
+ * Lets Chromium finish closing tabs and starting its spare renderer, which would compete for the
+ * CPU.
+ */
 const QUIET_MS = 500;
 const KEYSTROKE_MS = 100;
 
@@ -54,7 +57,9 @@ async function countBytes({ keystrokes, corrections, ...options }) {
   return bytes;
 }
 
-/** Measures how long a document's first and second tab take to sync. Both sockets are in one script. */
+/**
+ * Measures how long a document's first and second tab take to sync. Both sockets are in one script.
+ */
 export async function printLoading({ site, runs, isSmoke }) {
   const once = (turn) => loadTwice({ ...turn, site, quietMs: isSmoke ? 0 : QUIET_MS });
   const results = await takeTurns(runs, once, Object.keys(SOCKETS));
@@ -88,7 +93,9 @@ async function loadTwice({ browser, site, contender, quietMs }) {
   return [await load(), await load()];
 }
 
-/** Measures a burst from the second of two tabs to a provider in this process, on a plain WebSocket. */
+/**
+ * Measures a burst from the second of two tabs to a provider in this process, on a plain WebSocket.
+ */
 export async function printBurst({ site, runs, updates }) {
   const once = (turn) => timeBurst({ ...turn, site, updates });
   const results = await takeTurns(runs, once, Object.keys(SOCKETS));
@@ -117,7 +124,10 @@ async function timeBurst({ updates, ...options }) {
   }
 }
 
-/** Opens `tabs` tabs and returns the last, which is in the foreground. With a shared socket, the first leads. */
+/**
+ * Opens `tabs` tabs and returns the last, which is in the foreground. With a shared socket, the
+ * first leads.
+ */
 async function openAuthor({ browser, site, contender, room, tabs }) {
   await until(() => site.open === 0, 'the previous run’s sockets have closed');
   const url = site.url('document', { contender, room });

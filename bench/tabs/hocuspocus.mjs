@@ -55,7 +55,8 @@ async function withTabs({ browser, contender, site, tabs, documents }, measure) 
     const open = sockets.filter(({ destroyed }) => !destroyed).length;
     return await measure({ pages, sockets: { open, opened: sockets.length } });
   } finally {
-    // Providers that are still open would reconnect while the server waits for its documents to unload.
+    // Providers that are still open would reconnect while the server waits for its documents to
+    // unload.
     await browser.closeTabs();
     await server.destroy();
   }

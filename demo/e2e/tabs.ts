@@ -2,7 +2,10 @@ import { type BrowserContext, test as base, expect } from '@playwright/test';
 import { type DemoServer, startDemo } from '../server.mjs';
 import { type Leadership, Tab } from './tab.ts';
 
-/** A trivial picture, because most tests do not care about the computation, and tabs as the only members. */
+/**
+ * A trivial picture, because most tests do not care about the computation, and tabs as the only
+ * members.
+ */
 const QUERY = '?peers=0&picture=small&iterations=20';
 
 /** One test's cluster. Each tab has its own browser context, so only WebRTC connects them. */

@@ -29,7 +29,8 @@ export function shortId(id: string): string {
 
 /** Returns a member's color. It is visible in both themes but lacks the contrast for text. */
 export function colorOf(id: string): string {
-  // Not rounded: y-codemirror.next takes two cursors of one color for the same, and mixes up their names.
+  // Not rounded: y-codemirror.next takes two cursors of one color for the same, and mixes up their
+  // names.
   const hue = (hashOf(`${id} hue`) / 2 ** 32) * 360;
   return `hsl(${hue} 65% 55%)`;
 }

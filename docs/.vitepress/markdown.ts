@@ -30,7 +30,9 @@ function nameRepositoryFiles(md: MarkdownRenderer): void {
   });
 }
 
-/** GitHub needs the relative path of a picture in `public/`, but Vite warns unless it is absolute. */
+/**
+ * GitHub needs the relative path of a picture in `public/`, but Vite warns unless it is absolute.
+ */
 function rootPublicImages(md: MarkdownRenderer): void {
   md.core.ruler.before('block', 'public-images', (state) => {
     state.src = state.src.replace(/]\(\.\.?\/public\//g, '](/');
@@ -47,7 +49,10 @@ function groupSamples(md: MarkdownRenderer): void {
   });
 }
 
-/** Repeats the warning that Doyen is not on npm, for as long as it exists, above each guide's first command. */
+/**
+ * Repeats the warning that Doyen is not on npm, for as long as it exists, above each guide's first
+ * command.
+ */
 function repeatInstallWarning(md: MarkdownRenderer): void {
   const source = readFileSync(new URL('../guide/getting-started.md', import.meta.url), 'utf8');
   const [warning] = /(?<=^## Install\n\n)(>.*\n)+/m.exec(source) ?? [];

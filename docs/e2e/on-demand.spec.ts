@@ -5,7 +5,10 @@ import type { AddressInfo } from 'node:net';
 import { test as base, expect } from '@playwright/test';
 import { DocsOnDemand } from '../../demo/docs-on-demand.mjs';
 
-/** The build ends when a test emits `done` or `error`. The global setup has already produced its files. */
+/**
+ * The build ends when a test emits `done` or `error`. The global setup has already produced its
+ * files.
+ */
 const test = base.extend<{ demo: { origin: string; build: EventEmitter } }>({
   demo: async ({ page }, use) => {
     const build = new EventEmitter();

@@ -29,8 +29,8 @@ const CODE_GROUPS = `<script>
  * Renders the handwritten pages straight from their Markdown, for reading while the site builds.
  * They have no search, syntax highlighting or Vue components.
  *
- * @returns {Promise<(pathname: string) => string | undefined>} A function that returns the HTML for a
- * URL path, or `undefined` if only the built site has it.
+ * @returns {Promise<(pathname: string) => string | undefined>} A function that returns the HTML for
+ * a URL path, or `undefined` if only the built site has it.
  */
 export async function loadPlainPages() {
   const { pages, markdown, site } = await resolveConfig(docs);

@@ -7,8 +7,9 @@ import { CLUSTER } from './job.mjs';
  * @typedef {object} Checkpoints
  * @property {{ open(token: import('@doyen/core').FencingToken): Promise<void> }} fence
  * @property {() => Promise<import('./job.mjs').Checkpoint | null>} read resolves with null if empty
- * @property {(token: import('@doyen/core').FencingToken, checkpoint: import('./job.mjs').Checkpoint) => Promise<void>} write
- *   rejects with a `FencedError` and writes nothing if the token is stale
+ * @property {(token: import('@doyen/core').FencingToken, checkpoint:
+ *   import('./job.mjs').Checkpoint) => Promise<void>} write rejects with a `FencedError` and writes
+ *   nothing if the token is stale
  */
 
 /** @returns {Promise<Checkpoints>} A client for an `http:` or `redis:` URL. */

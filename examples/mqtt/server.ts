@@ -20,8 +20,8 @@ export async function startBroker(room: ChatRoom): Promise<Aedes> {
 }
 
 /**
- * Aedes leaves the retain flag on queued messages, against MQTT 3.1.1 [MQTT-3.3.1-9]. Tabs would take the
- * end of a long queue for repeats of the retained message.
+ * Aedes leaves the retain flag on queued messages, against MQTT 3.1.1 [MQTT-3.3.1-9]. Tabs would
+ * take the end of a long queue for repeats of the retained message.
  */
 function clearRetainInQueues(broker: Aedes): void {
   const store = Reflect.get(broker, 'persistence');

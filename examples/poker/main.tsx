@@ -7,8 +7,8 @@ import { UnlessClosed } from './controls.tsx';
 import './poker.css';
 
 /**
- * Renders the app. A browser is one player, unless `?player=` makes this tab another. That player has a
- * separate saved copy, which the same URL finds again.
+ * Renders the app. A browser is one player, unless `?player=` makes this tab another. That player
+ * has a separate saved copy, which the same URL finds again.
  */
 export function mount(
   element: Element,

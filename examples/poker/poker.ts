@@ -38,13 +38,15 @@ const initial: Poker = {
 export type PokerRoom = Awaited<ReturnType<typeof joinPoker>>;
 export type PokerOptions = Omit<RoomOptions<Poker, never>, 'initial' | 'actions' | 'overwrite'>;
 
-// Every input names its story or round, so a call that is replayed after a merge cannot hit another.
+// Every input names its story or round, so a call that is replayed after a merge cannot hit
+// another.
 export const joinPoker = (options: PokerOptions) =>
   joinRoom({
     ...options,
     initial,
-    // The first three replace a round that timers and other votes keep changing, so they check for conflicts
-    // themselves. The others are idempotent: it is no conflict if the other side has done the same.
+    // The first three replace a round that timers and other votes keep changing, so they check for
+    // conflicts themselves. The others are idempotent: it is no conflict if the other side has done
+    // the same.
     overwrite: ['start', 'reveal', 'accept', 'sit', 'moveToTop'],
     actions: {
       sit(poker, name: string, call) {

@@ -13,7 +13,9 @@ import { createBackend as webSocket } from '../websocket/server.ts';
 export interface SocketExample {
   readonly name: string;
   readonly html: string;
-  /** The page's script, which exposes its handle as `resource`. Imports start at `examples/graphql`. */
+  /**
+   * The page's script, which exposes its handle as `resource`. Imports start at `examples/graphql`.
+   */
   readonly script: string;
   readonly createBackend: (room: ChatRoom) => {
     handle: RequestListener;
@@ -21,13 +23,18 @@ export interface SocketExample {
   };
   /** The messages that a page must list in order: all, those since it opened, or the latest. */
   readonly shows: 'all' | 'new' | 'latest';
-  /** If the server may repeat and reorder messages after a reconnect: what it has sent to the tabs, in order. */
+  /**
+   * If the server may repeat and reorder messages after a reconnect: what it has sent to the tabs,
+   * in order.
+   */
   readonly sent?: (room: ChatRoom) => readonly string[];
   /** Whether it notices a silent connection. The snippets are too short for that, and say so. */
   readonly hasKeepAlive: boolean;
   /** A script that uses the same client without Doyen, and passes each message to `show()`. */
   readonly plain?: string;
-  /** What `error.cause` matches if a rejected token stops the example. Otherwise it keeps trying. */
+  /**
+   * What `error.cause` matches if a rejected token stops the example. Otherwise it keeps trying.
+   */
   readonly rejection?: object;
 }
 

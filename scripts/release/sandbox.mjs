@@ -5,7 +5,10 @@ import path from 'node:path';
 import { command } from '../command.mjs';
 import { LIMIT_MS, succeed } from './packages.mjs';
 
-/** A temporary directory for shell commands. Its files and servers are removed when the process exits. */
+/**
+ * A temporary directory for shell commands. Its files and servers are removed when the process
+ * exits.
+ */
 export class Sandbox {
   directory = mkdtempSync(path.join(tmpdir(), 'doyen-release-'));
   #servers = new Set();

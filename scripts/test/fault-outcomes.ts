@@ -1,4 +1,5 @@
-// A temporary fault has a temporary effect. Each code names its outcome, and the test that shows it.
+// A temporary fault has a temporary effect. Each code names its outcome, and the test that shows
+// it.
 import type { FaultCode } from '../../packages/core/src/base/fault.ts';
 import type { ClientErrorCode } from '../../packages/signaling/src/client/events.ts';
 import type { ProviderFaultCode } from '../../packages/yjs/src/provider/fault.ts';

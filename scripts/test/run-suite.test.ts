@@ -26,7 +26,9 @@ async function expectClosed(port: number): Promise<void> {
   await vi.waitFor(async () => expect(await connection(port)).toBe('ECONNREFUSED'), 10_000);
 }
 
-/** Starts a run, signals it once its first suite has started, and waits for the end of its output. */
+/**
+ * Starts a run, signals it once its first suite has started, and waits for the end of its output.
+ */
 async function interrupt([file = '', ...args]: string[], signal: NodeJS.Signals) {
   const child = spawn(file, [...args, 'lint'], { cwd: root });
   let output = '';

@@ -45,7 +45,9 @@ interface Handler {
   readonly body: ts.Node;
 }
 
-/** Returns the handlers that do nothing, and have a comment neither inside nor on their statement. */
+/**
+ * Returns the handlers that do nothing, and have a comment neither inside nor on their statement.
+ */
 function unexplained(source: ts.SourceFile): ts.Node[] {
   const isExplained = ({ site, body }: Handler): boolean => {
     const isOwner = (node: ts.Node) => 'statements' in node.parent || ts.isPropertyAssignment(node);
@@ -79,7 +81,9 @@ function handlers(source: ts.SourceFile): Handler[] {
   return found;
 }
 
-/** Whether the code calls, throws, assigns, or builds a value such as `{ error }` for its caller. */
+/**
+ * Whether the code calls, throws, assigns, or builds a value such as `{ error }` for its caller.
+ */
 function hasEffect(node: ts.Node): boolean {
   if (ts.isCallOrNewExpression(node) || ts.isThrowStatement(node)) return true;
   if (ts.isShorthandPropertyAssignment(node) || ts.isTemplateSpan(node)) return true;

@@ -25,7 +25,9 @@ export const postgres = new Program({
   ],
 });
 
-/** Creates and starts a PostgreSQL cluster in a temporary folder. It listens only on a socket there. */
+/**
+ * Creates and starts a PostgreSQL cluster in a temporary folder. It listens only on a socket there.
+ */
 export async function startPostgres() {
   const binary = await postgres.find();
   if (!binary) throw new Error(postgres.advice);
@@ -44,7 +46,8 @@ export async function startPostgres() {
   async function start() {
     const args = ['-D', data, '-k', folder, '-c', 'listen_addresses=', '-c', 'max_connections=200'];
     const child = spawn(String(binary), args, { ...options, stdio: ['ignore', 'ignore', 'pipe'] });
-    // Unlike SIGKILL, this also ends the server's own processes. It skips the checkpoint, as a crash does.
+    // Unlike SIGKILL, this also ends the server's own processes. It skips the checkpoint, as a
+    // crash does.
     const end = () => child.kill('SIGQUIT');
     process.once('exit', end);
     const exited = once(child, 'exit').then(() => process.off('exit', end));

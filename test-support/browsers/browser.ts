@@ -1,6 +1,9 @@
 /** A common interface to all browsers, so that one suite can run in each. */
 export interface TestBrowser<Tab extends TestTab = TestTab> {
-  /** Opens a foreground tab in the shared profile and waits for it to load. WebKit's is hidden, unless `isVisible`. */
+  /**
+   * Opens a foreground tab in the shared profile and waits for it to load. WebKit's is hidden,
+   * unless `isVisible`.
+   */
   open(url: string, options?: { isVisible: boolean }): Promise<Tab>;
   closeTabs(): Promise<void>;
   close(): Promise<void>;

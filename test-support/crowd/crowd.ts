@@ -24,8 +24,8 @@ export interface Visitor<App> {
 }
 
 /**
- * Many phones in one cluster, in virtual time. Unlike in `simulate()`, opening a link and handling a
- * message take time, so traffic delays the answers that would end it.
+ * Many phones in one cluster, in virtual time. Unlike in `simulate()`, opening a link and handling
+ * a message take time, so traffic delays the answers that would end it.
  */
 export class Crowd<App> {
   readonly network = new Network();
@@ -76,8 +76,10 @@ export class Crowd<App> {
   }
 
   /**
-   * Runs until `isDone()` and then for `restMs`. Returns the time until `isDone()`, and the messages and terms of both parts.
-   * @throws if that takes a minute or the network is flooded, which bounds the real time of a collapse.
+   * Runs until `isDone()` and then for `restMs`. Returns the time until `isDone()`, and the
+   * messages and terms of both parts.
+   * @throws if that takes a minute or the network is flooded, which bounds the real time of a
+   * collapse.
    */
   async run(isDone: () => boolean, restMs = 3000) {
     const { scheduler, network } = this;

@@ -10,10 +10,16 @@ interface Peer {
   readonly links: Map<string, Peer>;
 }
 
-/** Behaves like `webrtc()` and its signaling server: peers are listed at once, and links open one by one. */
+/**
+ * Behaves like `webrtc()` and its signaling server: peers are listed at once, and links open one by
+ * one.
+ */
 export class Network {
   messageCount = 0;
-  /** How many messages a second the network that all phones share can carry. The rest wait in one queue. */
+  /**
+   * How many messages a second the network that all phones share can carry. The rest wait in one
+   * queue.
+   */
   capacity = Infinity;
   readonly #peers = new Set<Peer>();
   #busyUntil = 0;
@@ -86,7 +92,10 @@ export class Network {
     self.handler.discovery(pending.length, listed);
   }
 
-  /** Runs `act` on the receiver, one trip after the sender and the network have finished their current work. */
+  /**
+   * Runs `act` on the receiver, one trip after the sender and the network have finished their
+   * current work.
+   */
   #carry({ page: from }: Peer, { page: to }: Peer, costMs: number, act: () => void): void {
     const queuedMs = Math.max(from.now(), from.busyUntil, this.#busyUntil) - from.now();
     const tripMs = (from.phone.rttMs + to.phone.rttMs) / 4;

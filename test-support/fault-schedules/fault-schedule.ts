@@ -304,7 +304,10 @@ class ScheduleBuilder {
     this.#begin(id);
   }
 
-  /** Wipes a voter's store, and replaces the leader at about the time that it swaps the voter back in. */
+  /**
+   * Wipes a voter's store, and replaces the leader at about the time that it swaps the voter back
+   * in.
+   */
   swap(): void {
     if (!this.#mayForget) return;
     // Bootstrap cannot complete if a store is lost halfway through it (Q0d).

@@ -1,9 +1,10 @@
-// Any change in timing can keep a recorded seed from catching its mutant, so a seed is only where the search starts.
+// Any change in timing can keep a recorded seed from catching its mutant, so a seed is only where
+// the search starts.
 import { readFileSync, writeFileSync } from 'node:fs';
 
 /**
- * Enough for a mutant that one schedule in ten catches: it survives fewer than one change of timing in
- * 30,000. A rarer one needs a profile that aims at it.
+ * Enough for a mutant that one schedule in ten catches: it survives fewer than one change of timing
+ * in 30,000. A rarer one needs a profile that aims at it.
  */
 export const SEARCHED_SEEDS = 100;
 

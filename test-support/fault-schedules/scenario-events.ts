@@ -3,7 +3,10 @@ import {
   SimulationError,
 } from '../../packages/core/src/testing/simulator/simulate.ts';
 
-/** One line of the simulator's trace. `who` is a node's id, or `sim` for a command or a fence's verdict. */
+/**
+ * One line of the simulator's trace. `who` is a node's id, or `sim` for a command or a fence's
+ * verdict.
+ */
 export interface TraceEvent {
   readonly at: number;
   readonly who: string;
@@ -16,17 +19,17 @@ export function traceEvents(sim: Simulation): TraceEvent[] {
 }
 
 /**
- * Lists events without their times, as sequences. A sequence is what one node reports about one subject
- * (a member, the leader, the voters), or what happens to one lock or fence. Nodes that report the same
- * sequence share it:
+ * Lists events without their times, as sequences. A sequence is what one node reports about one
+ * subject (a member, the leader, the voters), or what happens to one lock or fence. Nodes that
+ * report the same sequence share it:
  *
  * ```text
  * n2 n3: membersuspect n1
  *   then memberleave n1 (evicted)
  * ```
  *
- * Which of two sequences advances first usually depends on whose timer fires first, so the list does not
- * say. Where that order is the point, the scenario asserts it.
+ * Which of two sequences advances first usually depends on whose timer fires first, so the list
+ * does not say. Where that order is the point, the scenario asserts it.
  */
 export function describeEvents(events: readonly TraceEvent[]): string[] {
   const sequences = new Map<string, { owner: string; steps: string[] }>();
@@ -45,8 +48,9 @@ export function describeEvents(events: readonly TraceEvent[]): string[] {
 }
 
 /**
- * Checks `assert "n2 memberleave n1" 18000-22000 ms after "n2 membersuspect n1"`. Without the range, it checks
- * only the order. Each quote means the latest event that starts with those words, such as `sim crash n1`.
+ * Checks `assert "n2 memberleave n1" 18000-22000 ms after "n2 membersuspect n1"`. Without the
+ * range, it checks only the order. Each quote means the latest event that starts with those words,
+ * such as `sim crash n1`.
  *
  * @throws TypeError if the line is invalid, or SimulationError if the assertion fails.
  */
@@ -67,7 +71,10 @@ export function assertOrder(sim: Simulation, line: string): void {
   if (delayMs < Number(minMs) || delayMs > Number(maxMs)) fail(`it took ${delayMs} ms`);
 }
 
-/** Returns the sequence that an event belongs to, or `null` for a command, which the script already shows. */
+/**
+ * Returns the sequence that an event belongs to, or `null` for a command, which the script already
+ * shows.
+ */
 function classify({ who, what }: TraceEvent) {
   const [type = '', member = ''] = what.split(' ');
   const [, verdict] = /^fence \S+ (.*) holder=/.exec(what) ?? [];
@@ -80,7 +87,10 @@ function classify({ who, what }: TraceEvent) {
   return { subject: isAboutMember ? `about ${member}` : type, owner: who, step: what };
 }
 
-/** Leaves out the steps that happen only if one timer beats another. A scenario can still assert them. */
+/**
+ * Leaves out the steps that happen only if one timer beats another. A scenario can still assert
+ * them.
+ */
 function withoutRaces(steps: readonly string[]): readonly string[] {
   // News of a member may arrive through others first, and then its link changes once more.
   if (steps.some((step) => step.startsWith('member')))

@@ -140,7 +140,8 @@ export class ScriptRunner {
       (node) => this.#initialVoters.length === 0 || node.voters.role === 'voter',
     );
     if (nodes.some(({ instance }) => !this.#nonCandidates.has(instance))) return;
-    // Voters are observers until they have retried a failed store, so there may be none to choose from yet.
+    // Voters are observers until they have retried a failed store, so there may be none to choose
+    // from yet.
     for (const { id } of nodes.length > 0 ? nodes.slice(0, 1) : running)
       await this.execute(`candidacy ${id} on`);
   }

@@ -160,7 +160,10 @@ function resolveId(sim: Simulation, name: string): string | undefined {
   return sim.awake.find((id) => sim.node(id).leadership.isSelf);
 }
 
-/** `tiebreaker n1 9 createdAt=2`. The count may also be `members`, `rising`, `invalid`, `throws` or `off`. */
+/**
+ * `tiebreaker n1 9 createdAt=2`. The count may also be `members`, `rising`, `invalid`, `throws` or
+ * `off`.
+ */
 function setTiebreaker(
   sim: Simulation,
   id: string,

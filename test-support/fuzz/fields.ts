@@ -1,6 +1,8 @@
 import type { Dice } from './dice.ts';
 
-/** Changes `message` in place. `donor` is another valid message, which supplies names and values. */
+/**
+ * Changes `message` in place. `donor` is another valid message, which supplies names and values.
+ */
 type Edit = (message: object, donor: object, dice: Dice) => void;
 type Slot = readonly [parent: object, key: string, value: unknown];
 

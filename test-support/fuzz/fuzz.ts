@@ -12,8 +12,9 @@ const MAX_GROWTH_BYTES = 2_000_000;
 const WARM_UP = 0.1;
 
 /**
- * Sends valid, mutated, replayed and random messages to a parser of remote input. Fails if the target
- * throws, if the heap grows after the warm-up, or if one of the target's types is never accepted.
+ * Sends valid, mutated, replayed and random messages to a parser of remote input. Fails if the
+ * target throws, if the heap grows after the warm-up, or if one of the target's types is never
+ * accepted.
  *
  * @param messages - How many to send. `DOYEN_SCHEDULES` multiplies it.
  */

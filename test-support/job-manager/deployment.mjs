@@ -25,7 +25,10 @@ export class Deployment {
   #folder = mkdtempSync(path.join(tmpdir(), 'doyen-job-manager-'));
   #remove = () => rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
 
-  /** @param {{ workerCount: number, listener: (report: import('./processes.mjs').Report) => void }} options */
+  /**
+   * @param {{ workerCount: number, listener: (report: import('./processes.mjs').Report) => void }}
+   * options
+   */
   constructor({ workerCount, listener }) {
     this.workers = NAMES.slice(0, workerCount);
     this.processes = new Processes(listener);

@@ -4,7 +4,8 @@ import { lastResult, STEPS } from '../../examples/job-manager/job.mjs';
  * @typedef {object} Facts
  * @property {import('./processes.mjs').Report} before the old manager's last step
  * @property {import('./processes.mjs').Report} after the new manager's first report
- * @property {import('../../examples/job-manager/job.mjs').Checkpoint[]} journal accepted checkpoints, oldest first
+ * @property {import('../../examples/job-manager/job.mjs').Checkpoint[]} journal accepted
+ * checkpoints, oldest first
  * @property {import('./processes.mjs').Report[]} reports
  */
 

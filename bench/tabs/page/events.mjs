@@ -46,7 +46,9 @@ globalThis.bench = {
     });
   },
 
-  /** Returns the time of the start. With `isSpread`, each event has its own task, as from a socket. */
+  /**
+   * Returns the time of the start. With `isSpread`, each event has its own task, as from a socket.
+   */
   send(sender, count, isSpread) {
     const startedAt = Date.now();
     const send = (seq) => SENDERS[sender]({ seq, topic: 'general', text: 'Hello, everyone' });

@@ -27,7 +27,9 @@ interface Result extends Assignment {
 
 export type Job = ReturnType<typeof openJob>;
 
-/** Opens this node's replica of the job. `firstPicture` applies only if the cluster has no job yet. */
+/**
+ * Opens this node's replica of the job. `firstPicture` applies only if the cluster has no job yet.
+ */
 export function openJob(node: DoyenNode, firstPicture: Picture) {
   const initial: JobState = {
     picture: firstPicture,

@@ -1,7 +1,9 @@
 import { inWorker, shared } from '@doyen/core/shared';
 import type factory from './table-worker.ts';
 
-/** One database per name. Every method is safe to retry, because the database deduplicates calls. */
+/**
+ * One database per name. Every method is safe to retry, because the database deduplicates calls.
+ */
 export const tables = shared(
   'table',
   inWorker<typeof factory>(

@@ -8,8 +8,8 @@ export interface EditorAddress {
   readonly room: string;
   readonly signaling: string;
   /**
-   * The y-websocket server. Members share a socket only if their URLs match, so with a host name here,
-   * a phone on the LAN address could not share with a laptop on localhost.
+   * The y-websocket server. Members share a socket only if their URLs match, so with a host name
+   * here, a phone on the LAN address could not share with a laptop on localhost.
    */
   readonly sync: string;
   /** The endpoint that reports the document's socket count. */

@@ -37,11 +37,12 @@ export class Replica extends EventTarget {
     this.node = node;
     const doc = new Y.Doc();
     this.text = doc.getText('text');
-    // Nothing may be awaited between `join()` and this line. A leader shares only a URL that its own
-    // page has opened, so a member that asked in between would get a socket of its own.
+    // Nothing may be awaited between `join()` and this line. A leader shares only a URL that its
+    // own page has opened, so a member that asked in between would get a socket of its own.
     this.provider = new WebsocketProvider(address.sync, address.room, doc, {
       WebSocketPolyfill: sharedSocket('y-websocket', { node }),
-      // y-websocket's own BroadcastChannel would sync this browser's tabs even without the shared socket.
+      // y-websocket's own BroadcastChannel would sync this browser's tabs even without the shared
+      // socket.
       disableBc: true,
     });
     this.provider.awareness.setLocalStateField('user', userOf(node.id));

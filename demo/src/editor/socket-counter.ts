@@ -2,8 +2,8 @@ const POLL_INTERVAL_MS = 1_000;
 const TIMEOUT_MS = 3_000;
 
 /**
- * Polls the server for a document's socket count. An event stream per tab would hit the browser's limit of six
- * connections per host.
+ * Polls the server for a document's socket count. An event stream per tab would hit the browser's
+ * limit of six connections per host.
  */
 export class SocketCounter {
   readonly #url: string;

@@ -19,8 +19,8 @@ export type PeerReport =
   | { readonly type: 'leadership'; readonly isSelf: boolean };
 
 /**
- * Names the `broadcastChannel()` network that links this page to its peers. It is unique to the page, so that
- * other tabs still connect over WebRTC.
+ * Names the `broadcastChannel()` network that links this page to its peers. It is unique to the
+ * page, so that other tabs still connect over WebRTC.
  */
 export const PEER_NETWORK = `peers-${randomId()}`;
 

@@ -142,7 +142,9 @@ export class Cluster {
   }
 }
 
-/** Returns how long the members may wait for the last of this many leaders that have hung in a row. */
+/**
+ * Returns how long the members may wait for the last of this many leaders that have hung in a row.
+ */
 export function hangTimeoutOf(hangs: number): number {
   if (!navigator.locks) return DETECTION_WITHOUT_LOCKS_MS;
   return Math.min(HANG_TIMEOUT_MS * 2 ** (hangs - 1), MAX_HANG_TIMEOUT_MS);

@@ -14,5 +14,6 @@ for (const button of byId('faults').querySelectorAll('button')) {
   });
 }
 
-// Workers get no lifecycle events, so those in a cached page could not have left the cluster properly.
+// Workers get no lifecycle events, so those in a cached page could not have left the cluster
+// properly.
 addEventListener('pageshow', ({ persisted }) => persisted && location.reload());

@@ -3,7 +3,9 @@ import type { Cluster } from './cluster.ts';
 import type { Member, MemberState } from './member.ts';
 import { newsOf } from './news.ts';
 
-/** Draws the server, a window for each member, and a line for each socket that the server reports. */
+/**
+ * Draws the server, a window for each member, and a line for each socket that the server reports.
+ */
 export function drawStage(cluster: Cluster): void {
   const [headline, detail] = newsOf(cluster);
   setText(byId('headline'), headline);

@@ -1,5 +1,6 @@
 // Points each link in the navigation at the address that its page last had in this tab, so that a
-// visitor returns to the same board or room. A fragment, which may be a secret, stays with its page.
+// visitor returns to the same board or room. A fragment, which may be a secret, stays with its
+// page.
 
 function updateLinks(): void {
   for (const link of document.querySelectorAll<HTMLAnchorElement>('.masthead .pages a')) {

@@ -5,7 +5,10 @@ export function nameLinks(): void {
   byId<HTMLAnchorElement>('another-tab').href = location.href;
 }
 
-/** Gives each added tab its own user. The tabs of one browser would otherwise all be the same player. */
+/**
+ * Gives each added tab its own user. The tabs of one browser would otherwise all be the same
+ * player.
+ */
 export function inviteAsNewPlayer(): void {
   const invitation = byId<HTMLAnchorElement>('another-tab');
   invitation.href = location.href;

@@ -6,8 +6,8 @@ type RollCall = { type: 'ask' } | { type: 'present'; cluster: string };
 /**
  * Returns a cluster name that no other tab uses, and deletes its counter when `signal` aborts.
  *
- * A closing tab may not get that far, so this also deletes counters that no open tab claims. It asks
- * over a BroadcastChannel, because plain HTTP has no Web Locks.
+ * A closing tab may not get that far, so this also deletes counters that no open tab claims. It
+ * asks over a BroadcastChannel, because plain HTTP has no Web Locks.
  */
 export function temporaryCluster(signal: AbortSignal): string {
   const cluster = `home-${Math.random().toString(36).slice(2)}`;

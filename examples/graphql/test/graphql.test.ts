@@ -3,7 +3,8 @@ import { ChatRoom } from '../../common/chat-room.ts';
 import { importServer, serve } from '../../common/serve.mjs';
 import { PATIENTLY, Tabs } from '../../common/tabs.ts';
 
-// Unless its client is disposed of, graphql-ws reconnects after a normal closure whatever its options.
+// Unless its client is disposed of, graphql-ws reconnects after a normal closure whatever its
+// options.
 it("a follower's mutation reaches every tab, before and after a normal closure", async () => {
   const backend = (await importServer('graphql')).createBackend();
   const site = await serve('graphql', { port: 0, ...backend });

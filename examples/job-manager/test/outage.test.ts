@@ -12,7 +12,8 @@ it('J1: the job manager finishes its job through an outage of its store', async 
   const first = await until(({ type, step }) => type === 'step' && step === 8);
 
   await processes.kill('store');
-  // The manager's turn ends while the store is still down, so its successor cannot open the fence either.
+  // The manager's turn ends while the store is still down, so its successor cannot open the fence
+  // either.
   await until(({ type, leader, epoch }) => type === 'leader' && leader && epoch > first['epoch']);
   await deployment.restartStore();
 

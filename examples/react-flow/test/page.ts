@@ -1,5 +1,5 @@
-// The board's page, with a server in place of signaling. Unlike the demo, it has React's development
-// build, in which StrictMode mounts everything twice.
+// The board's page, with a server in place of signaling. Unlike the demo, it has React's
+// development build, in which StrictMode mounts everything twice.
 import { boardSecret } from '../board.ts';
 import { mount } from '../main.tsx';
 

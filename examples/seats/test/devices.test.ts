@@ -42,7 +42,10 @@ async function expectProgress(pages: readonly Page[]): Promise<void> {
   }
 }
 
-/** Leaves out the reports that are only about calls that were still pending when their page reloaded (R38a). */
+/**
+ * Leaves out the reports that are only about calls that were still pending when their page reloaded
+ * (R38a).
+ */
 function revisions() {
   const isBought = (owner: string, seat: string) =>
     room.reports('bought').some((each) => each.owner === owner && each.seat === seat);

@@ -32,7 +32,8 @@ async function shop(): Promise<void> {
     await buy(String(seat + Math.floor(Math.random() * 3))).catch(({ message }: Error) => {
       if (!/is taken|do not hold/.test(message)) report({ type: 'error', owner, message });
     });
-    // Five pages that shop any faster saturate a busy machine, and each failover then takes much longer.
+    // Five pages that shop any faster saturate a busy machine, and each failover then takes much
+    // longer.
     await new Promise((resolve) => setTimeout(resolve, Math.random() * 1000));
   } while (shopping);
 }

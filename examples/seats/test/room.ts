@@ -12,7 +12,9 @@ const app = await bundleApp(new URL('page.ts', import.meta.url), {
   html: () => html.replace('main.ts', 'page.js'),
 });
 
-/** Browser contexts that share nothing but a signaling server, and a record of what they were told. */
+/**
+ * Browser contexts that share nothing but a signaling server, and a record of what they were told.
+ */
 export class Room {
   readonly #reports: Report[] = [];
   readonly #browser: Browser;

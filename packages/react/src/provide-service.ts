@@ -15,7 +15,10 @@ interface Provided {
 
 const services = new WeakMap<DoyenNode, Map<string, Provided>>();
 
-/** Defines a service for as long as any component provides it. Returns a function that withdraws `factory`. */
+/**
+ * Defines a service for as long as any component provides it. Returns a function that withdraws
+ * `factory`.
+ */
 export function provideService(
   node: DoyenNode,
   name: string,
@@ -41,7 +44,8 @@ export function provideService(
     // Factories start asynchronously, so StrictMode's extra cleanup does not run one twice.
     byName.delete(name);
     lifetime.abort();
-    // Other tabs may still need it. By then, a remount has defined it again and an unused node has left.
+    // Other tabs may still need it. By then, a remount has defined it again and an unused node has
+    // left.
     setTimeout(() => handOverService(node, name));
   };
 }

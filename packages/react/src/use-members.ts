@@ -5,7 +5,8 @@ import { useMemo, useSyncExternalStore } from 'react';
  * Subscribes to a cluster's members, including this node.
  *
  * @param node - The result of {@link useNode}.
- * @returns The same array until a member changes. Empty if `node` is `null` and during server rendering.
+ * @returns The same array until a member changes. Empty if `node` is `null` and during server
+ * rendering.
  * @example
  * const tabCount = useMembers(useNode('orders')).length;
  */

@@ -4,8 +4,8 @@ import { useCallback, useSyncExternalStore } from 'react';
 /**
  * Subscribes to a node's `state`.
  *
- * @param node - The result of {@link useNode} or `join()`. Only the latter can render as `'failed'`,
- * because `useNode()` throws the failure to an error boundary.
+ * @param node - The result of {@link useNode} or `join()`. Only the latter can render as
+ * `'failed'`, because `useNode()` throws the failure to an error boundary.
  * @returns The state, or `'joining'` if `node` is `null` and during server rendering.
  * @example
  * const isOffline = useNodeStatus(node) === 'isolated';

@@ -7,7 +7,9 @@ const actions = { add: (list: string[], item: string) => list.push(item) };
 const upgrade = { version: 1, migrate: (list: string[]) => list.map((item) => item.toUpperCase()) };
 type Options = Partial<RoomOptions<string[], typeof actions>>;
 
-/** A device that has saved `['a']`. Its later pages find nobody until the test ends their discovery. */
+/**
+ * A device that has saved `['a']`. Its later pages find nobody until the test ends their discovery.
+ */
 async function returningDevice(first: Options = {}) {
   const store = memoryStore();
   let handler: TransportHandler;

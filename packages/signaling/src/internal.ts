@@ -1,5 +1,6 @@
 /**
- * The signaling client, for `@doyen/webrtc`, which depends on this exact version. This is not a public API.
+ * The signaling client, for `@doyen/webrtc`, which depends on this exact version. This is not a
+ * public API.
  *
  * @packageDocumentation
  */

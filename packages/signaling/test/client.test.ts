@@ -188,7 +188,9 @@ describe('sending', () => {
 });
 
 describe('reconnecting', () => {
-  /** Ends `count` attempts with `code`, and returns the seconds that the client waited after each. */
+  /**
+   * Ends `count` attempts with `code`, and returns the seconds that the client waited after each.
+   */
   async function waitsAfter(code: number, count: number): Promise<number[]> {
     const client = await connect({ random: () => 0.999 });
     const waits: number[] = [];

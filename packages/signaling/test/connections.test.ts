@@ -48,7 +48,8 @@ test('S10: one address cannot exhaust the connection limit', async () => {
       refused += 1;
     });
   await until(() => refused === 2);
-  // No second loopback address exists everywhere: macOS lacks 127.0.0.2, and many containers lack ::1.
+  // No second loopback address exists everywhere: macOS lacks 127.0.0.2, and many containers lack
+  // ::1.
   (listen.mock.contexts[0] as Server).prependOnceListener('connection', (socket) =>
     Object.defineProperty(socket, 'remoteAddress', { value: '192.0.2.7' }),
   );
@@ -102,7 +103,8 @@ function heldBytes(): number {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc');
   collect();
-  // V8 frees dead buffers on another thread, and waits for that only when the next collection begins.
+  // V8 frees dead buffers on another thread, and waits for that only when the next collection
+  // begins.
   collect();
   return process.memoryUsage().arrayBuffers;
 }

@@ -67,7 +67,9 @@ export class Attempt {
     }
   }
 
-  /** Sends the signals again, in case they were lost. The peer ignores those that it already has. */
+  /**
+   * Sends the signals again, in case they were lost. The peer ignores those that it already has.
+   */
   repeat(): void {
     if (performance.now() - this.#sentAtMs < REPEAT_MS) return;
     this.#sentAtMs = performance.now();
@@ -122,7 +124,10 @@ type SignalBody =
 /** Batching candidates keeps a full room within the server's rate limit. */
 const BATCH_MS = 50;
 
-/** A phone that wakes reads several calls from each peer. A repeat for each could exceed that limit too. */
+/**
+ * A phone that wakes reads several calls from each peer. A repeat for each could exceed that limit
+ * too.
+ */
 const REPEAT_MS = 1_000;
 
 /** A machine with many interfaces and several ICE servers produces a few dozen. */

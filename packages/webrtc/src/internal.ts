@@ -1,5 +1,6 @@
 /**
- * The transport's class, for `@doyen/room`, which depends on this exact version. This is not a public API.
+ * The transport's class, for `@doyen/room`, which depends on this exact version. This is not a
+ * public API.
  *
  * @packageDocumentation
  */

@@ -48,7 +48,9 @@ export function withWorkarounds(rtc: RtcImplementation): RtcImplementation {
       });
     }
 
-    /** A failed handshake is already `closed` when its event fires, which simple-peer would ignore. */
+    /**
+     * A failed handshake is already `closed` when its event fires, which simple-peer would ignore.
+     */
     override get connectionState() {
       const state = super.connectionState;
       return state === 'closed' && !this.#hasConnected ? 'failed' : state;

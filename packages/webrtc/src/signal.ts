@@ -58,7 +58,8 @@ const signal = v.variant('kind', [
     ...header,
     candidates: v.pipe(v.array(candidate), v.maxLength(MAX_CANDIDATES), v.readonly()),
   }),
-  // Sent by the answering end to request an offer. `seen` is the last one that it has handled, or 0.
+  // Sent by the answering end to request an offer. `seen` is the last one that it has handled, or
+  // 0.
   v.object({ kind: v.literal('call'), ...header, seen: v.optional(count) }),
 ]);
 

@@ -5,7 +5,9 @@ import { type WebRtcOptions, webrtc } from '../src/index.ts';
 
 export const run = (ms = 0) => vi.advanceTimersByTimeAsync(ms);
 
-/** Starts `webrtc()` in virtual time. The test plays the server, and connections never get anywhere. */
+/**
+ * Starts `webrtc()` in virtual time. The test plays the server, and connections never get anywhere.
+ */
 export async function startScripted(options: Partial<WebRtcOptions> = {}) {
   vi.useFakeTimers();
   FakeSocket.made = [];

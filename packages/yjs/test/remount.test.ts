@@ -4,7 +4,10 @@ import { type DoyenProvider, doyenProvider } from '../src/index.ts';
 import { ProviderCluster, type Tab } from './provider-cluster.ts';
 import { runAs } from './virtual-platform.ts';
 
-/** Two synced tabs. `create()` adds a provider to the one in `role`, as an editor does when it mounts. */
+/**
+ * Two synced tabs. `create()` adds a provider to the one in `role`, as an editor does when it
+ * mounts.
+ */
 async function start(role = 'leader') {
   const cluster = new ProviderCluster({ seed: 8, nodes: 2 });
   onTestFinished(() => cluster.close());

@@ -45,7 +45,8 @@ test("handles work inside Vue's reactive()", async () => {
     provider: doyenProvider(new Y.Doc(), { node, room: 'a' }),
   });
 
-  // A plain object works behind a proxy, but the methods of a class cannot reach its private fields.
+  // A plain object works behind a proxy, but the methods of a class cannot reach its private
+  // fields.
   const broken = Object.entries(handles).filter(
     ([, handle]) => isReactive(handle) && handle.constructor !== Object,
   );

@@ -6,7 +6,10 @@ export function errorClassOf(error: object): string {
   return classes.find((Class) => error instanceof Class)?.name ?? 'Error';
 }
 
-/** Creates an error of a built-in class. The name may be remote input, so globals are never consulted. */
+/**
+ * Creates an error of a built-in class. The name may be remote input, so globals are never
+ * consulted.
+ */
 export function createError(className: string, message: string): Error {
   if (className === 'AggregateError') return new AggregateError([], message);
   const Class = BUILT_IN_ERRORS.find(({ name }) => name === className) ?? Error;

@@ -1,7 +1,7 @@
 /**
- * Whether two stack traces come from different versions of one module. Vite loads an edited module under
- * the same path with another query string. The whole stack counts, because that module may call Doyen
- * through a helper.
+ * Whether two stack traces come from different versions of one module. Vite loads an edited module
+ * under the same path with another query string. The whole stack counts, because that module may
+ * call Doyen through a helper.
  */
 export function isHotReload(oldStack: string, newStack: string): boolean {
   const old = queriesByPath(oldStack);

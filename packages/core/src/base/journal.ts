@@ -1,12 +1,12 @@
 /**
  * A durable, append-only log of strings, in which `replicated()` stores one state.
  *
- * Each handle has a cursor, and returns every entry once. Callers run one operation at a time. After
- * a failure they close the handle and open a new one, which starts from the beginning.
+ * Each handle has a cursor, and returns every entry once. Callers run one operation at a time.
+ * After a failure they close the handle and open a new one, which starts from the beginning.
  *
- * Operations reject with DoyenError `storage-failed`, or `storage-corrupt` if an entry that was once
- * durable is damaged. A failed or interrupted write takes effect completely or not at all. If the
- * journal is deleted while a handle is open, that handle fails.
+ * Operations reject with DoyenError `storage-failed`, or `storage-corrupt` if an entry that was
+ * once durable is damaged. A failed or interrupted write takes effect completely or not at all. If
+ * the journal is deleted while a handle is open, that handle fails.
  */
 export interface Journal {
   /** Returns the entries after the cursor, oldest first, and moves the cursor past them. */
@@ -21,15 +21,15 @@ export interface Journal {
   append(entry: string): Promise<string[]>;
 
   /**
-   * Atomically replaces every entry up to the cursor with `snapshot`. A handle that had not read all
-   * of those entries receives the snapshot instead. Has no effect if there are no such entries,
+   * Atomically replaces every entry up to the cursor with `snapshot`. A handle that had not read
+   * all of those entries receives the snapshot instead. Has no effect if there are no such entries,
    * as when another handle has already compacted past the cursor.
    */
   compact(snapshot: string): Promise<void>;
 
   /**
-   * Deletes the journal, even if it is damaged, and leaves nothing of it in storage. Has no effect if
-   * there is none. Handles that have returned an entry fail from then on, including this one.
+   * Deletes the journal, even if it is damaged, and leaves nothing of it in storage. Has no effect
+   * if there is none. Handles that have returned an entry fail from then on, including this one.
    */
   delete(): Promise<void>;
 

@@ -7,8 +7,8 @@ export type Schemas<Message extends { readonly type: string }> = {
 };
 
 /**
- * Creates a type guard for untrusted messages that are told apart by `type`. Extra fields are allowed,
- * so that a newer sender can add some.
+ * Creates a type guard for untrusted messages that are told apart by `type`. Extra fields are
+ * allowed, so that a newer sender can add some.
  */
 export function messageGuard<Message extends { readonly type: string }>(
   schemas: NoInfer<Schemas<Message>>,

@@ -2,7 +2,10 @@ import { DoyenError, type DoyenErrorCode } from './error.ts';
 import { createError, errorClassOf } from './error-class.ts';
 import { formatValue } from './validation.ts';
 
-/** A thrown value in transit. Errors are taken apart because a structured clone drops their own fields. */
+/**
+ * A thrown value in transit. Errors are taken apart because a structured clone drops their own
+ * fields.
+ */
 export type Thrown =
   | { kind: 'value'; value: unknown }
   | { kind: 'list'; items: Thrown[] }
@@ -12,7 +15,9 @@ type Field = [key: string, value: Thrown, isEnumerable: boolean];
 
 type Validate = (value: unknown) => unknown;
 
-/** Converts a thrown value to plain data, leaving out the error fields for which `validate` throws. */
+/**
+ * Converts a thrown value to plain data, leaving out the error fields for which `validate` throws.
+ */
 export function serializeThrown(value: unknown, validate: Validate): Thrown {
   return serialize(value, validate, new Set());
 }

@@ -1,5 +1,6 @@
 // Waits that another layer or package computes its own from. Every other wait lives beside its use.
-// Those that `internal.ts` exports are typed as `number`, or tuning one would change a released declaration.
+// Those that `internal.ts` exports are typed as `number`, or tuning one would change a released
+// declaration.
 
 /** The default interval between pings on a link. */
 export const DEFAULT_HEARTBEAT_MS: number = 1000;
@@ -29,15 +30,17 @@ export const LEAVE_MS = 1000;
 export const LINGER_MS: number = LEAVE_MS / 2;
 
 /**
- * How long one step of a connection attempt can take. Long enough for TURN over TCP on a slow network,
- * even with a hidden tab's throttled timers.
+ * How long one step of a connection attempt can take. Long enough for TURN over TCP on a slow
+ * network, even with a hidden tab's throttled timers.
  */
 export const CONNECT_STEP_MS: number = 10_000;
 
 /** How long a WebSocket link waits for the other end's greeting. */
 export const GREETING_MS: number = 10_000;
 
-/** The longest delay before redialing an unreachable server. Until then, each side leads by itself. */
+/**
+ * The longest delay before redialing an unreachable server. Until then, each side leads by itself.
+ */
 export const MAX_REDIAL_MS = 2000;
 
 /**

@@ -8,7 +8,9 @@ export class FencedError extends DoyenError {
     FencedError.prototype.name = 'FencedError';
   }
 
-  /** `stale`: an older epoch; `conflict`: another holder of this one; `foreign`: another cluster. */
+  /**
+   * `stale`: an older epoch; `conflict`: another holder of this one; `foreign`: another cluster.
+   */
   readonly verdict: FenceRefusal;
   /**
    * The fence's high-water mark. 0 if `foreign`, because epochs are not comparable across clusters.

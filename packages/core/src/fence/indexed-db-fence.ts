@@ -36,8 +36,8 @@ export function createFenceStore(database: IDBDatabase): void {
  * A tab that hangs during `admit()` keeps its transaction open. Until it resumes or closes, other
  * tabs wait for every fence in that database and for `stores`, even after a failover.
  *
- * The connection belongs to the caller. Once it is closed, every call rejects with `storage-failed`,
- * so open the database again and create a new fence.
+ * The connection belongs to the caller. Once it is closed, every call rejects with
+ * `storage-failed`, so open the database again and create a new fence.
  *
  * @param options - The database and the object stores that effects use.
  * @returns A fence whose effects are functions of a transaction.

@@ -1,6 +1,9 @@
 import type { Clock } from '../base/clock.ts';
 
-/** Delivers an engine's events in order. An event caused by the listener waits until the listener returns. */
+/**
+ * Delivers an engine's events in order. An event caused by the listener waits until the listener
+ * returns.
+ */
 export class EventQueue<E extends object> {
   readonly #clock: Clock;
   readonly #listener: (event: E) => void;

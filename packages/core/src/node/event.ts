@@ -27,9 +27,9 @@ export interface TypedEventTarget<Events> extends Omit<EventTarget, EventTargetM
 type EventTargetMethod = 'addEventListener' | 'removeEventListener' | 'dispatchEvent';
 
 /**
- * Implements the `signal` option itself. Node.js 20 keeps the cleanup of only one listener per target
- * alive, so after a garbage collection the others would stay when their signals abort. A destroyed
- * Yjs provider would then keep answering messages.
+ * Implements the `signal` option itself. Node.js 20 keeps the cleanup of only one listener per
+ * target alive, so after a garbage collection the others would stay when their signals abort. A
+ * destroyed Yjs provider would then keep answering messages.
  */
 class AbortableEventTarget extends EventTarget {
   override addEventListener(

@@ -7,8 +7,9 @@ import type { Feature, Proposal, ReportFault } from './feature.ts';
 import type { Inspection } from './inspection.ts';
 
 /**
- * A node's features, addressed as one. A hook that throws cannot disturb the node or another feature:
- * an exception in the middle of a handover would otherwise leave a leader that runs no work (A5).
+ * A node's features, addressed as one. A hook that throws cannot disturb the node or another
+ * feature: an exception in the middle of a handover would otherwise leave a leader that runs no
+ * work (A5).
  */
 export class Features {
   /** Called after a feature has been added or removed. */
@@ -106,7 +107,10 @@ export class Features {
     return results;
   }
 
-  /** Returns `undefined` if no feature is waiting, so that a closing page can continue synchronously. */
+  /**
+   * Returns `undefined` if no feature is waiting, so that a closing page can continue
+   * synchronously.
+   */
   #awaitAll(hook: (feature: Feature) => Promise<void> | undefined): Promise<unknown> | undefined {
     const pending = this.#collect((feature) =>
       hook(feature)?.catch((error) => this.#report(feature, error)),

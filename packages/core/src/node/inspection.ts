@@ -95,7 +95,10 @@ export interface InspectedHandover {
   readonly reason: HandoverReason;
   /** The id of the member that was to take over. */
   readonly target: string;
-  /** `vetoed`: something that works on this node would not work there. Listed once per reason and term. */
+  /**
+   * `vetoed`: something that works on this node would not work there. Listed once per reason and
+   * term.
+   */
   readonly outcome: 'succeeded' | 'failed' | 'vetoed';
   /** The message of the transfer's error, if the outcome is `failed`. */
   readonly error: string | null;

@@ -3,8 +3,8 @@ import type { Listener } from './event.ts';
 /**
  * Finds out whether an event has reached a listener.
  *
- * `EventTarget` does not expose its listeners, so each one is wrapped to record that it ran. That leaves
- * `once`, `signal`, `capture` and duplicate registrations to the platform.
+ * `EventTarget` does not expose its listeners, so each one is wrapped to record that it ran. That
+ * leaves `once`, `signal`, `capture` and duplicate registrations to the platform.
  */
 export class ListenerTracker {
   readonly #wrappers = new WeakMap<object, Listener<Event>>();

@@ -4,8 +4,9 @@ import type { DoyenNode } from './node.ts';
 const nodes = new Map<string, DoyenNode>();
 
 /**
- * Creates a node, once a predecessor with the same id has finished the work that its `leave()` is waiting
- * for. After a remount or a hot reload, the new node would otherwise fail with `duplicate-id` (J3c).
+ * Creates a node, once a predecessor with the same id has finished the work that its `leave()` is
+ * waiting for. After a remount or a hot reload, the new node would otherwise fail with
+ * `duplicate-id` (J3c).
  */
 export async function rejoin<Node extends DoyenNode>(
   { cluster, id }: { readonly cluster: string; readonly id?: string },

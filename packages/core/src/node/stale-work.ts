@@ -1,11 +1,14 @@
 import { isHotReload } from '../base/hot-reload.ts';
 
-/** The page's pending `lead()` calls. A hot reload usually joins again, so one node would not see them all. */
+/**
+ * The page's pending `lead()` calls. A hot reload usually joins again, so one node would not see
+ * them all.
+ */
 const calls = new Set<{ readonly cluster: string; readonly stack: string }>();
 
 /**
- * Warns if a hot reload has left an earlier version of the calling module's `lead()` pending (J6). Call it
- * synchronously from `lead()`, and abort `signal` when that call ends.
+ * Warns if a hot reload has left an earlier version of the calling module's `lead()` pending (J6).
+ * Call it synchronously from `lead()`, and abort `signal` when that call ends.
  */
 export function watchForStaleWork(cluster: string, signal: AbortSignal): void {
   if (!globalThis.document) return;

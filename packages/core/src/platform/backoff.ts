@@ -37,8 +37,8 @@ export class Backoff {
   /**
    * Records a failure.
    *
-   * @param firstMs - Replaces the upper bound, but only for the first failure since `reset()`. A server
-   * can use it to spread out reconnects, but not to make clients reconnect in a tight loop.
+   * @param firstMs - Replaces the upper bound, but only for the first failure since `reset()`. A
+   * server can use it to spread out reconnects, but not to make clients reconnect in a tight loop.
    * @returns The delay before the next attempt, in milliseconds.
    */
   nextDelayMs(firstMs?: number): number {

@@ -1,9 +1,10 @@
 /**
  * Calls `factory.open()`, without letting a page in the back/forward cache hold it up.
  *
- * Requests for one database wait in line. If a page is cached before it has handled `upgradeneeded`, it
- * keeps its place, and the next page cannot open the database at all. Browsers evict a cached page that
- * is sent a broadcast, so each page listens while it waits, and pings the others.
+ * Requests for one database wait in line. If a page is cached before it has handled
+ * `upgradeneeded`, it keeps its place, and the next page cannot open the database at all. Browsers
+ * evict a cached page that is sent a broadcast, so each page listens while it waits, and pings the
+ * others.
  */
 export function requestDatabase(
   factory: IDBFactory,

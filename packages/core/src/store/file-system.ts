@@ -84,8 +84,9 @@ export function isMissing(error: unknown): boolean {
 }
 
 /**
- * Windows refuses to replace a file that is open, so a reader or a virus scanner would fail a write.
- * A refused rename changes nothing, which makes a retry equivalent to a writer that was paused.
+ * Windows refuses to replace a file that is open, so a reader or a virus scanner would fail a
+ * write. A refused rename changes nothing, which makes a retry equivalent to a writer that was
+ * paused.
  */
 function withRenameRetries(files: FileSystem): FileSystem {
   async function rename(from: string, to: string): Promise<void> {

@@ -45,8 +45,8 @@ async function prefixOf(body: Uint8Array<ArrayBuffer>): Promise<string> {
 }
 
 /**
- * An interrupted append leaves a single line that is cut short, or has zeros where a block was never
- * written. Any other line may have been acknowledged, so dropping it could lose data.
+ * An interrupted append leaves a single line that is cut short, or has zeros where a block was
+ * never written. Any other line may have been acknowledged, so dropping it could lose data.
  */
 function isTorn(rest: Uint8Array, prefix: string): boolean {
   const declared = /^[0-9a-f]{8}/.test(prefix) ? Number.parseInt(prefix.slice(0, 8), 16) : Infinity;

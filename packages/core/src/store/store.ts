@@ -27,6 +27,8 @@ export interface Store {
    */
   write(key: string, next: Uint8Array, previous: Uint8Array | null): Promise<void>;
 
-  /** Opens the journal named `key`. Only `replicated()` needs it, and every built-in store has it. */
+  /**
+   * Opens the journal named `key`. Only `replicated()` needs it, and every built-in store has it.
+   */
   journal?(key: string): Journal;
 }

@@ -2,7 +2,8 @@ import { SharedSecret } from './proof.ts';
 import { RoomScope } from './room-scope.ts';
 
 /**
- * Restricts the `broadcastChannel()` links of a node to nodes with the same secret. Call it before making any link.
+ * Restricts the `broadcastChannel()` links of a node to nodes with the same secret. Call it before
+ * making any link.
  *
  * @returns The secret, for the transport's own proofs.
  */

@@ -1,8 +1,9 @@
 import { Siblings } from './siblings.ts';
 
 /**
- * The private rooms that one node belongs to, shared by all of its transports. `broadcastChannel()` links only nodes
- * with the same scope, because it would otherwise relay between rooms (W6). Emits `change`.
+ * The private rooms that one node belongs to, shared by all of its transports. `broadcastChannel()`
+ * links only nodes with the same scope, because it would otherwise relay between rooms (W6). Emits
+ * `change`.
  */
 export class RoomScope extends EventTarget {
   readonly siblings = new Siblings();
@@ -12,8 +13,8 @@ export class RoomScope extends EventTarget {
   /**
    * Returns the scope of a node, and retains it until `signal` aborts.
    *
-   * Scopes are looked up by instance in a global registry. Anything passed along with a transport or its
-   * start options could be dropped by a wrapper, which would silently merge rooms.
+   * Scopes are looked up by instance in a global registry. Anything passed along with a transport
+   * or its start options could be dropped by a wrapper, which would silently merge rooms.
    */
   static of(instance: string, signal: AbortSignal): RoomScope {
     const scopes = roomScopes();
@@ -45,7 +46,10 @@ export class RoomScope extends EventTarget {
   }
 }
 
-/** Returns the siblings of a node, however its transports are nested or wrapped, until `signal` aborts. */
+/**
+ * Returns the siblings of a node, however its transports are nested or wrapped, until `signal`
+ * aborts.
+ */
 export function siblingsOf(instance: string, signal: AbortSignal): Siblings {
   return RoomScope.of(instance, signal).siblings;
 }

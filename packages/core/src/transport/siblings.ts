@@ -4,9 +4,9 @@ export type SiblingState = 'linking' | 'linked';
 type Source = (instance: string) => SiblingState | undefined;
 
 /**
- * The nodes that one node reaches through `broadcastChannel()`, so that its other transports need not
- * link to them (W21). They are named by instance, because a reload or another device can have the same id.
- * Emits `change`.
+ * The nodes that one node reaches through `broadcastChannel()`, so that its other transports need
+ * not link to them (W21). They are named by instance, because a reload or another device can have
+ * the same id. Emits `change`.
  */
 export class Siblings extends EventTarget {
   readonly #sources = new Set<Source>();
@@ -16,7 +16,8 @@ export class Siblings extends EventTarget {
     this.#sources.add(source);
     signal.addEventListener('abort', () => {
       this.#sources.delete(source);
-      // The other transports usually close in the same task, and must not report anything meanwhile.
+      // The other transports usually close in the same task, and must not report anything
+      // meanwhile.
       queueMicrotask(() => this.changed());
     });
   }

@@ -34,8 +34,8 @@ const PROFILES: readonly {
 export const PROFILE_COUNT = PROFILES.length;
 
 /**
- * Runs a job under random faults, and judges only what its user wants: a minute after the last fault,
- * exactly one member that wants the job runs it, and planned exits never overlap.
+ * Runs a job under random faults, and judges only what its user wants: a minute after the last
+ * fault, exactly one member that wants the job runs it, and planned exits never overlap.
  *
  * @returns What went wrong, and the simulation.
  */

@@ -26,7 +26,9 @@ it('M4: slow links are not mistaken for dead ones', async () => {
   expect(changes.length).toBeLessThan(20);
 });
 
-/** Crashes the leader without a hint, and returns how long the others take to agree on a new one. */
+/**
+ * Crashes the leader without a hint, and returns how long the others take to agree on a new one.
+ */
 async function failoverMs(sim: ReturnType<typeof simulate>): Promise<number> {
   const leaderOf = (id: string) => sim.node(id).leadership.current?.id;
   const crashed = leaderOf('n1') ?? 'n1';

@@ -55,7 +55,9 @@ const messages = fc.array(
   { minLength: 20, maxLength: 60 },
 );
 
-/** Takes over a member's session with another, and returns a function that sends raw messages on it. */
+/**
+ * Takes over a member's session with another, and returns a function that sends raw messages on it.
+ */
 function hijack(sim: Simulation, from: string, to: string) {
   const { engine } = sim.node(from);
   const send = engine.send.bind(engine);

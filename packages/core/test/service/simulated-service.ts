@@ -71,7 +71,10 @@ export function faultsOf(sim: Simulation, id: string): unknown[] {
 
 export type SentPacket = Omit<Packet, 'messages'> & { messages: Message[] };
 
-/** Records the packets that a node sends. `rewrite` may replace a packet, or drop it by returning `null`. */
+/**
+ * Records the packets that a node sends. `rewrite` may replace a packet, or drop it by returning
+ * `null`.
+ */
 export function intercept(
   sim: Simulation,
   id: string,

@@ -62,7 +62,8 @@ describe('services and state over real WebSockets', () => {
     for (let sent = 0; sent < 256 && drops === 0; sent += 1)
       filler.send('leader', new Uint8Array(250_000));
     expect(drops).toBeGreaterThan(0);
-    // The backlog stays on its link for 10 s (M14c). calls.test.ts times that wait on a virtual clock.
+    // The backlog stays on its link for 10 s (M14c). calls.test.ts times that wait on a virtual
+    // clock.
     await new Promise((resolve) => leader.channel('filler').addEventListener('message', resolve));
     drops = 0;
     const ids = [1, 2, 3, 4, 5, 6, 7, 8];

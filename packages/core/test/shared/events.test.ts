@@ -4,7 +4,10 @@ import { collect, emitOne, fakeTabsAndTime } from './fake-time.ts';
 
 let lastId = 0;
 
-/** A resource whose factory greets before it resolves. Another tab leads, and `feed` is this tab's handle. */
+/**
+ * A resource whose factory greets before it resolves. Another tab leads, and `feed` is this tab's
+ * handle.
+ */
 async function setUp() {
   const time = fakeTabsAndTime();
   const runs: SharedContext<undefined, unknown>[] = [];
@@ -113,7 +116,8 @@ describe('emit()', () => {
 
   it('throws for an event that is nested too deeply to copy, which is not a gap', async () => {
     const { heard, emit, pass } = await setUp();
-    // Reading a clone needs more stack than writing it, so some of these depths fail only on reading.
+    // Reading a clone needs more stack than writing it, so some of these depths fail only on
+    // reading.
     const depths = Array.from({ length: 12 }, (_, step) => Math.round(500 * 1.5 ** step));
     const accepted = depths.filter((depth) => {
       try {

@@ -28,7 +28,9 @@ describe('regressions', () => {
   });
 });
 
-/** These seeds were found before the following faults existed, which would change their schedules. */
+/**
+ * These seeds were found before the following faults existed, which would change their schedules.
+ */
 const without = ['tiebreaker', 'hint'] as const;
 
 it.each([

@@ -22,7 +22,9 @@ describe.skipIf(process.platform === 'win32')(
 
     afterEach(() => rmSync(folder, { recursive: true }));
 
-    /** Runs a program beside the guide's `ipc.ts`, and returns its output. It must exit by itself. */
+    /**
+     * Runs a program beside the guide's `ipc.ts`, and returns its output. It must exit by itself.
+     */
     async function run(program: string): Promise<string> {
       writeFileSync(path.join(folder, 'ipc.ts'), readSnippet(GUIDE, '// ipc.ts'));
       writeFileSync(path.join(folder, 'main.ts'), program);

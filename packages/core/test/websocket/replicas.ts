@@ -28,7 +28,9 @@ export interface Replica {
   pausedUntil: number;
 }
 
-/** Replicas that run the real `websocket()` and one job over simulated sockets. Needs fake timers. */
+/**
+ * Replicas that run the real `websocket()` and one job over simulated sockets. Needs fake timers.
+ */
 export class Replicas {
   readonly all: Replica[] = [];
   /** What dialing a closed or blocked port reports. */

@@ -15,7 +15,9 @@ declare const app: App;
 const openTab = setUpChromium(new URL('app/blank.ts', import.meta.url));
 const signalingUrl = setUpSignaling();
 
-/** The guide's component, and a `hotReload()` that has Fast Refresh swap in one that doubles bids. */
+/**
+ * The guide's component, and a `hotReload()` that has Fast Refresh swap in one that doubles bids.
+ */
 async function bundle(extraOptions: string): Promise<string> {
   const auction = readSnippet('docs/guide/frameworks.md', 'function Auction')
     .replace('ws://127.0.0.1:8787/v1', signalingUrl())

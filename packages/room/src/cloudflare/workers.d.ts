@@ -1,4 +1,5 @@
-// The only part of Cloudflare's types that needs a module. It does not appear in the published types.
+// The only part of Cloudflare's types that needs a module. It does not appear in the published
+// types.
 declare module 'cloudflare:workers' {
   export class DurableObject {
     constructor(ctx: unknown, env: unknown);

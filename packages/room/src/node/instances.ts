@@ -24,7 +24,10 @@ export type Command =
   | { readonly type: 'remove'; readonly user: string | undefined }
   | { readonly type: 'vacate' };
 
-/** Passes a visitor's bytes to and from the room's owner, which authorizes the visitor like any other. */
+/**
+ * Passes a visitor's bytes to and from the room's owner, which authorizes the visitor like any
+ * other.
+ */
 export async function forward(
   { url = '', headers: given }: IncomingMessage,
   socket: Duplex,

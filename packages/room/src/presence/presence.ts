@@ -19,8 +19,9 @@ import { decode, type Frame, toValue, type Update } from './protocol.ts';
 import { isLinked, isOtherPage, isServer, Publisher, send } from './publisher.ts';
 
 /**
- * What each page of a room is doing now, such as its name, cursor or selection. It needs no host, and is
- * never saved, logged or replayed. Intermediate values can be skipped, but the latest always arrives.
+ * What each page of a room is doing now, such as its name, cursor or selection. It needs no host,
+ * and is never saved, logged or replayed. Intermediate values can be skipped, but the latest always
+ * arrives.
  *
  * @example
  * onpointermove = ({ x, y }) => room.presence.update({ cursor: { x, y } });
@@ -29,21 +30,26 @@ import { isLinked, isOtherPage, isServer, Publisher, send } from './publisher.ts
 export interface Presence<Value> {
   /** This page's value. Deeply frozen. */
   readonly value: Immutable<Value>;
-  /** Every other responsive page that has a presence, sorted by `id`. The same array until it changes. */
+  /**
+   * Every other responsive page that has a presence, sorted by `id`. The same array until it
+   * changes.
+   */
   readonly others: readonly PresenceEntry<Value>[];
   /**
-   * Merges top-level fields into this page's value. Call it at any rate: it is sent up to 20 times a second,
-   * and less often to more than seven others (about thirty through a server), or above 1 KiB. Needs no `this`.
+   * Merges top-level fields into this page's value. Call it at any rate: it is sent up to 20 times
+   * a second, and less often to more than seven others (about thirty through a server), or above
+   * 1 KiB. Needs no `this`.
    *
-   * An update that would make the value larger than 8 KiB of JSON is skipped. The node then emits one
-   * `invalid-value` fault, and no other until each of its fields has had an update that fits.
+   * An update that would make the value larger than 8 KiB of JSON is skipped. The node then emits
+   * one `invalid-value` fault, and no other until each of its fields has had an update that fits.
    *
-   * @throws TypeError if `changes` is not an object, or `DoyenError` `invalid-value` if it is not JSON. The
-   * value then stays as it was.
+   * @throws TypeError if `changes` is not an object, or `DoyenError` `invalid-value` if it is not
+   * JSON. The value then stays as it was.
    */
   update(changes: Partial<Immutable<Value>>): void;
   /**
-   * Calls `listener` with `others` now and whenever that changes, like a Svelte store. Needs no `this`.
+   * Calls `listener` with `others` now and whenever that changes, like a Svelte store. Needs no
+   * `this`.
    *
    * @returns A function that unsubscribes.
    * @throws TypeError if `listener` is not a function.
@@ -61,8 +67,8 @@ export interface PresenceEntry<Value> {
 }
 
 /**
- * Opens a node's presence, which sends nothing until it has a value and `user` has resolved. In a hot
- * reload, it keeps its value and gains the new fields of `initial`.
+ * Opens a node's presence, which sends nothing until it has a value and `user` has resolved. In a
+ * hot reload, it keeps its value and gains the new fields of `initial`.
  */
 export function openPresence<Value>(
   node: DoyenNode,
@@ -89,8 +95,8 @@ class NodePresence extends EventTarget implements Feature {
   readonly #node: FeatureHost;
   readonly #publisher: Publisher;
   /**
-   * By instance, whether or not it is a member. A hub's frame can overtake a page's record, and an evicted page
-   * may return without knowing that it has to send again.
+   * By instance, whether or not it is a member. A hub's frame can overtake a page's record, and an
+   * evicted page may return without knowing that it has to send again.
    */
   readonly #senders = new Map<string, Sender>();
   #user: string | undefined;
@@ -150,7 +156,10 @@ class NodePresence extends EventTarget implements Feature {
     this.#refresh();
   }
 
-  /** Returns `null` if the result is too large. That depends on what a user selects, so it must not throw. */
+  /**
+   * Returns `null` if the result is too large. That depends on what a user selects, so it must not
+   * throw.
+   */
   #merge(changes: object): JsonObject | null {
     try {
       // Checked by itself too, because spreading would accept a string or a Map.
@@ -177,12 +186,14 @@ class NodePresence extends EventTarget implements Feature {
   #onMessage({ from, data, isRelayed }: EngineEvent & { readonly type: 'message' }): void {
     const publisher = this.#publisher;
     const { hub } = publisher;
-    // Anyone can name any sender in a relay's envelope. With a server, only a page without a link to it needs one (P6).
+    // Anyone can name any sender in a relay's envelope. With a server, only a page without a link
+    // to it needs one (P6).
     const needsRelay = !isLinked(from) && (isServer(from) || hub?.link === 'self');
     if (isServer(hub) && isRelayed && !needsRelay) return;
     publisher.setAbsent(from, isBounce(data));
     const { rate } = this.#senderOf(from.instance);
-    // An honest burst, as after a pause of this page, loses nothing: what is not acknowledged is sent again.
+    // An honest burst, as after a pause of this page, loses nothing: what is not acknowledged is
+    // sent again.
     if (isBounce(data) || !rate.take(this.#node.engine.host.now(), 1000)) return;
     const message = this.#decode(from, data);
     if (message?.type === 'ack') publisher.onAcknowledged(from, message.request);
@@ -270,6 +281,9 @@ class NodePresence extends EventTarget implements Feature {
 
 const NO_VALUE: JsonObject = /* @__PURE__ */ Object.freeze({});
 const FRAME_MS = 16;
-/** Messages a second from one page: an honest one sends up to 20 frames, and as many acknowledgments. */
+/**
+ * Messages a second from one page: an honest one sends up to 20 frames, and as many
+ * acknowledgments.
+ */
 const MAX_PRESENCE_RATE = 60;
 const MAX_EVICTED_PRESENCES = 256;

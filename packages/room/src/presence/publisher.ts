@@ -4,8 +4,9 @@ import { encode, type Frame, MAX_EXCEPTED_PAGES, type Message, type Update } fro
 import { Recipient } from './recipient.ts';
 
 /**
- * Sends this page's value to the pages that it has a link to, and once to the hub for all others (P5). As the
- * hub, it passes their values on. Each tick, members take turns at one frame each, while a budget lasts (P3).
+ * Sends this page's value to the pages that it has a link to, and once to the hub for all others
+ * (P5). As the hub, it passes their values on. Each tick, members take turns at one frame each,
+ * while a budget lasts (P3).
  */
 export class Publisher {
   readonly #engine: Engine;
@@ -21,7 +22,10 @@ export class Publisher {
   #requestCount = 0;
   /** The time up to which earlier frames have used this node's share of the network. */
   #spentUntil = -Infinity;
-  /** The newest request that has been answered. One slow page does not count, because others answer first. */
+  /**
+   * The newest request that has been answered. One slow page does not count, because others answer
+   * first.
+   */
   #newestReply = { askedAt: -Infinity, rttMs: 0 };
   #tickedAt = -Infinity;
   #timer: { readonly at: number; readonly cancel: () => void } | undefined;
@@ -74,7 +78,8 @@ export class Publisher {
     if (this.#isTickQueued || (!this.#own && this.#passedOn.size === 0)) return;
     const at = Math.max(dueAt, this.#tickedAt + TICK_MS);
     const delayMs = at - host.now();
-    // An overdue timer is not waited for, or a host in a hidden tab would pass values on once a second.
+    // An overdue timer is not waited for, or a host in a hidden tab would pass values on once a
+    // second.
     if (delayMs > 0 && at >= (this.#timer?.at ?? Infinity)) return;
     this.#timer?.cancel();
     this.#isTickQueued = delayMs <= 0;
@@ -152,12 +157,14 @@ export class Publisher {
     const except = to === this.#route?.hub ? this.#route.except : undefined;
     const kib = send(this.#engine, to, { ...frame, except }) / 1024;
     const messageCount = frame.request ? 2 : 1;
-    // A server is not slowed by late replies. Its visitors share no network, so one's delay says nothing of the others'.
+    // A server is not slowed by late replies. Its visitors share no network, so one's delay says
+    // nothing of the others'.
     if (hub?.link === 'self' && isServer(hub)) {
       this.#spentUntil += (1000 / SERVER_PER_SECOND) * Math.max(messageCount, kib / SERVER_KIB);
       return;
     }
-    // A value for the hub counts once for each page that it reaches, so the hub's load does not grow with the room.
+    // A value for the hub counts once for each page that it reaches, so the hub's load does not
+    // grow with the room.
     const reach = except ? this.#engine.members.filter(isUnlinkedPage).length : 1;
     const costMs = (1000 * reach) / (isServer(to) ? SERVER_PER_SECOND : PAGE_PER_SECOND);
     this.#spentUntil += costMs * Math.max(messageCount, kib) * slowdown(this.#newestReply.rttMs);
@@ -186,15 +193,24 @@ export function send(engine: Engine, to: Member, message: Message): number {
   return data.length;
 }
 
-/** Late replies mean that queues are growing. On crowded Wi-Fi, cursors would push out heartbeats and actions. */
+/**
+ * Late replies mean that queues are growing. On crowded Wi-Fi, cursors would push out heartbeats
+ * and actions.
+ */
 function slowdown(rttMs: number): number {
   return Math.min(Math.max(1, (rttMs / CONGESTED_RTT_MS) ** 2), 16);
 }
 
 const TICK_MS = 50;
-/** Messages of up to 1 KiB. Every page then also receives about this many, which a slow phone can. Eight pages get the full rate. */
+/**
+ * Messages of up to 1 KiB. Every page then also receives about this many, which a slow phone can.
+ * Eight pages get the full rate.
+ */
 const PAGE_PER_SECOND = 160;
-/** With heartbeats and acknowledgments, this stays below the 1,000 a second that a Durable Object is designed for. */
+/**
+ * With heartbeats and acknowledgments, this stays below the 1,000 a second that a Durable Object is
+ * designed for.
+ */
 const SERVER_PER_SECOND = 720;
 /** How much a server sends for the cost of one message. */
 const SERVER_KIB = 4;

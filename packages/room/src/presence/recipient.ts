@@ -11,9 +11,10 @@ interface AckRequest {
 /**
  * What one member has been sent, and has acknowledged (P2, P3a).
  *
- * A frame asks for an acknowledgment once a second, or sooner after 8 KiB. It then repeats the unacknowledged
- * values, which repairs the loss of a final one. Two unanswered requests stop the stream, so a slow member
- * skips values instead of having them queued before its heartbeats and actions.
+ * A frame asks for an acknowledgment once a second, or sooner after 8 KiB. It then repeats the
+ * unacknowledged values, which repairs the loss of a final one. Two unanswered requests stop the
+ * stream, so a slow member skips values instead of having them queued before its heartbeats and
+ * actions.
  */
 export class Recipient {
   sentAt = -Infinity;
@@ -24,7 +25,10 @@ export class Recipient {
   #askedAt = -Infinity;
   #unaskedBytes = 0;
 
-  /** Returns the next frame. Call it only when one is due, with a `requestId` above all earlier ones. */
+  /**
+   * Returns the next frame. Call it only when one is due, with a `requestId` above all earlier
+   * ones.
+   */
   takeFrame(latest: readonly Update[], now: number, requestId: number): Frame {
     const news = newerThan(this.#sent, latest);
     const wantsAck = now >= this.#askAt || this.#unaskedBytes + bytesOf(news) >= ACK_BYTES;

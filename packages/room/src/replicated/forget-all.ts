@@ -5,13 +5,15 @@ import { CopiesIndex } from './runtime/copies/journal-index.ts';
 
 /**
  * Deletes every room that this site has saved in this browser, as a logout should. That covers all
- * clusters, secrets and users, and includes calls that no other device has yet. It needs no open room.
+ * clusters, secrets and users, and includes calls that no other device has yet. It needs no open
+ * room.
  *
- * Rooms that are open, in any tab, continue in memory but never save again, so leave them too. Rooms that
- * are opened afterward save as usual. Other devices keep their copies.
+ * Rooms that are open, in any tab, continue in memory but never save again, so leave them too.
+ * Rooms that are opened afterward save as usual. Other devices keep their copies.
  *
  * A room is any `replicated()` state among devices. For a state among tabs, with `quorum()` or in a
- * `store` other than `indexedDbStore()`, call its `forget()`. Without IndexedDB, as in Node, this does nothing.
+ * `store` other than `indexedDbStore()`, call its `forget()`. Without IndexedDB, as in Node, this
+ * does nothing.
  *
  * @returns A promise that resolves once no copy can be read. It does not wait for frozen tabs.
  * @throws {@link DoyenError} `storage-failed` if storage fails or does not answer. Call it again.

@@ -38,7 +38,10 @@ export class Mistakes {
     );
   }
 
-  /** A call remembers this count, because holding on to its value would keep a state per pending call. */
+  /**
+   * A call remembers this count, because holding on to its value would keep a state per pending
+   * call.
+   */
   countChanges(value: unknown): number {
     if (value !== this.#value) this.#changeCount += 1;
     this.#value = value;

@@ -3,9 +3,15 @@ import type { Actions, Immutable, ReplicatedOptions } from '../replicated/index.
 
 /** The argument of a room's `authorize`. It extends that of a signaling server's `authorize`. */
 export interface RoomRequest extends AuthorizeRequest {
-  /** The room's name, or `undefined` if it has a `secret`, because anyone can give a private room any name. */
+  /**
+   * The room's name, or `undefined` if it has a `secret`, because anyone can give a private room
+   * any name.
+   */
   readonly cluster: string | undefined;
-  /** The headers of the WebSocket request. With `origins: '*'`, they have no credentials from another origin. */
+  /**
+   * The headers of the WebSocket request. With `origins: '*'`, they have no credentials from
+   * another origin.
+   */
   readonly headers: Headers;
 }
 
@@ -23,17 +29,21 @@ export interface RoomErrorContext {
   readonly cluster: string | undefined;
 }
 
-/** The options of a room's server on any platform. Those that describe the state must match the pages' `joinRoom()`. */
+/**
+ * The options of a room's server on any platform. Those that describe the state must match the
+ * pages' `joinRoom()`.
+ */
 export interface BaseServerOptions<State, A extends Actions<State>>
   extends Omit<ReplicatedOptions<State, A>, 'user' | 'persist'> {
   /** A JSON object or array, used if the room has no state yet. */
   readonly initial: State;
   /**
-   * Decides whether a visitor may enter, on every connection and before any state is read. Return `false` to
-   * deny access. If it throws or takes over 8 s, the visitor is not admitted either, but sees an outage.
+   * Decides whether a visitor may enter, on every connection and before any state is read. Return
+   * `false` to deny access. If it throws or takes over 8 s, the visitor is not admitted either, but
+   * sees an outage.
    *
-   * If it returns a `user`, the page must pass the same one to `joinRoom()`, and can act only as that user.
-   * A visitor without a `user` can act as anyone.
+   * If it returns a `user`, the page must pass the same one to `joinRoom()`, and can act only as
+   * that user. A visitor without a `user` can act as anyone.
    */
   readonly authorize: (
     request: RoomRequest,
@@ -50,8 +60,9 @@ export interface BaseServerOptions<State, A extends Actions<State>>
    */
   readonly onChange?: (change: RoomChange<NoInfer<State>>) => unknown;
   /**
-   * Lets every member submit any user's calls, so that `call.from.user` is no longer authenticated. A room whose
-   * pages use `signaling` needs this, because they carry each other's calls through an outage.
+   * Lets every member submit any user's calls, so that `call.from.user` is no longer authenticated.
+   * A room whose pages use `signaling` needs this, because they carry each other's calls through an
+   * outage.
    * @defaultValue false
    */
   readonly trustMembers?: boolean;
@@ -61,10 +72,10 @@ export interface BaseServerOptions<State, A extends Actions<State>>
    */
   readonly origins?: Origins;
   /**
-   * Called when `authorize`, `onChange` or the storage fails, and with a room's other faults: up to five
-   * different ones of each code in a minute. The code `violation` means that a visitor's message
-   * was malformed or too large, and has been dropped. An error that an action throws goes only to
-   * its caller.
+   * Called when `authorize`, `onChange` or the storage fails, and with a room's other faults: up to
+   * five different ones of each code in a minute. The code `violation` means that a visitor's
+   * message was malformed or too large, and has been dropped. An error that an action throws goes
+   * only to its caller.
    * @defaultValue `console.error`, with the room's id and name
    */
   readonly onError?: (error: unknown, context: RoomErrorContext) => void;

@@ -86,7 +86,8 @@ class RoomEndpoint implements Endpoint {
       return 'stop';
     }
     if (code === CLOSE.expired) return 'renew';
-    // A phone that wakes often presents a stale token once, before its application has refreshed it.
+    // A phone that wakes often presents a stale token once, before its application has refreshed
+    // it.
     if (code === CLOSE.unauthenticated && ++this.#denials === 1) return 'renew';
     const denial = describeDenial(code, this.#options.user);
     if (denial) {
@@ -99,8 +100,9 @@ class RoomEndpoint implements Endpoint {
   }
 
   /**
-   * Ends discovery, and tells the node to expect the object from now on. A visitor that is left alone is
-   * then cut off (R24a). Otherwise it would take itself for the first, and show an empty `connected` room.
+   * Ends discovery, and tells the node to expect the object from now on. A visitor that is left
+   * alone is then cut off (R24a). Otherwise it would take itself for the first, and show an empty
+   * `connected` room.
    */
   #list(instance: string): void {
     if (this.#isListed) return;
@@ -138,6 +140,8 @@ function describeDenial(code: number, user: string | undefined): string | undefi
   }
 }
 
-/** A visitor who arrives during a deploy waits this long, before it counts the object as missing. */
+/**
+ * A visitor who arrives during a deploy waits this long, before it counts the object as missing.
+ */
 const PATIENCE_MS = 3000;
 const REMOVED = "The room's server has removed this member.";

@@ -176,7 +176,8 @@ describe.runIf(canCreateNamespaces)("the README's code and command", { timeout: 
     await meet(host, guest);
     await setTimeout(turn.lifetimeMs + 2_000);
 
-    // This breaks the link but not signaling, where reconnecting would bring new credentials anyway.
+    // This breaks the link but not signaling, where reconnecting would bring new credentials
+    // anyway.
     await deployment.restartTurn();
     await host.timePurchaseSeenBy(guest);
     await expectTogether(host, guest);

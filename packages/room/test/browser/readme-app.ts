@@ -1,4 +1,5 @@
-// Records what the README's snippet renders and does. The snippet brings its own copy of the library.
+// Records what the README's snippet renders and does. The snippet brings its own copy of the
+// library.
 const app = { rendered: [] as unknown[], work: [] as unknown[] };
 
 async function checkMail(): Promise<void> {

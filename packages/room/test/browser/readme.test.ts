@@ -58,7 +58,8 @@ test.each(PLACES)(
     }
 
     for (const end of [(tab: Page) => browser.crash(tab), (tab: Page) => tab.close(), null]) {
-      // Each page's first check fails. The job checks again every 30 s, so only the first two count.
+      // Each page's first check fails. The job checks again every 30 s, so only the first two
+      // count.
       const checks = async () =>
         (await Promise.all(pages.map(workOn))).flatMap((work) => work.slice(0, 2));
       await expect.poll(checks, EVENTUALLY).toEqual(['failed', 'checked']);

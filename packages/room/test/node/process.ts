@@ -7,7 +7,10 @@ import { type BuildOptions, build } from 'esbuild';
 import { afterAll } from 'vitest';
 import type { ServerProcess } from '../server/site.ts';
 
-/** Bundles program.js for the enclosing file, and returns a function that starts it in a process of its own. */
+/**
+ * Bundles program.js for the enclosing file, and returns a function that starts it in a process of
+ * its own.
+ */
 export async function prepareProgram(plugins: BuildOptions['plugins'] = []) {
   const folder = mkdtempSync(path.join(tmpdir(), 'doyen-program-'));
   afterAll(() => rmSync(folder, { recursive: true }));

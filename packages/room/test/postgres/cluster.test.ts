@@ -46,7 +46,8 @@ test("D42: the workers of Node's cluster module forward to each other, although 
   const site = visitorsOf(Number(port), context);
   for (const [index, user] of ['ann', 'bob', 'cat', 'dan'].entries())
     context.expect(await (await site.visit(user)).actions.add(user)).toBe(index + 1);
-  // Without a port each, a request that is forwarded through the shared one can reach the wrong worker.
+  // Without a port each, a request that is forwarded through the shared one can reach the wrong
+  // worker.
   const { rows } = await query(env.DATABASE_URL, 'select distinct url from doyen.instances');
   context.expect([rows.length, errors]).toEqual([2, []]);
 });

@@ -300,7 +300,10 @@ describe('without a server', () => {
   });
 });
 
-/** Returns a function that repeats a presence message on the link that brought it, in a relay's envelope. */
+/**
+ * Returns a function that repeats a presence message on the link that brought it, in a relay's
+ * envelope.
+ */
 function tapRelay(sim: Simulation, id: string) {
   const { driver } = sim.node(id).engine as MeshEngine;
   const receive = vi.spyOn(driver.machine, 'receive');

@@ -114,7 +114,8 @@ test('R18: a voter named __proto__ cannot make the state unreadable', async () =
 test('R5: a replica that cannot apply a delta is repaired with a snapshot', async () => {
   const { sim, list, add } = await room('devices');
   const wire = new Wiretap(sim);
-  // A damaged but well-formed delta leaves n3 with an empty list, so the next splice is out of range.
+  // A damaged but well-formed delta leaves n3 with an empty list, so the next splice is out of
+  // range.
   wire.drop = ({ from, to, message }) => {
     if (to === 'n3')
       wire.inject(from, to, JSON.stringify(['list', message]).replace('["a"]', '[]'));

@@ -31,7 +31,10 @@ function savedOf(value: Json, stake = 0): Saved {
 const valuesOf = (copies: Copies) =>
   copies.take(() => true).map(({ snapshot }) => (snapshot.value as Json[])[0]);
 
-/** Pages of one device that use the storage layer directly. Each believes that it is another instance. */
+/**
+ * Pages of one device that use the storage layer directly. Each believes that it is another
+ * instance.
+ */
 async function device(seed = 1) {
   const sim = simulateMode('devices', { nodes: 1, seed });
   await sim.runUntil(() => sim.node('n1').leadership.isSelf);

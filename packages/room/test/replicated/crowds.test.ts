@@ -30,7 +30,9 @@ function cinema(options: CrowdOptions) {
     return { room, buy };
   });
 
-  /** Runs until all calls have resolved, and checks that there is one room with every seat in it. */
+  /**
+   * Runs until all calls have resolved, and checks that there is one room with every seat in it.
+   */
   async function serve(total = seats.length, restMs?: number): Promise<Cost> {
     const isServed = () =>
       seats.length === total && crowd.awake.every(({ app }) => app.room.pending === 0);

@@ -49,7 +49,10 @@ function record(
   return { ...next, log: appendToLog(next.log, call, 'recent') ?? next.log };
 }
 
-/** Sends each step to a replica that lacks all but the open chunk of the log, and to one that has it all. */
+/**
+ * Sends each step to a replica that lacks all but the open chunk of the log, and to one that has it
+ * all.
+ */
 function expectExact(steps: readonly (readonly AnyCall[])[]): void {
   let base: Snapshot = START;
   for (const calls of steps) {

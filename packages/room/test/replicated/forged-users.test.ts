@@ -36,7 +36,9 @@ async function attackedRoom(options: NamedRoomOptions) {
       const call = { id: 50, name: 'add', input: 'forged', time: server.now };
       return { type: 'replay', ballot, calls: [{ ...call, from: { id: user, instance, user } }] };
     },
-    /** Wraps a replication message for the mesh, with a sequence number that Ada has yet to reach. */
+    /**
+     * Wraps a replication message for the mesh, with a sequence number that Ada has yet to reach.
+     */
     wrap: (message: object) => {
       const data = new TextEncoder().encode(JSON.stringify(['list', message]));
       const position = { base: 0, sequence: 1e6, epoch: 0 };
@@ -133,7 +135,8 @@ const ATTACKS: Record<string, (room: Room) => Promise<boolean>> = {
   async "D28: sends Ada's page a forged log, which she replays after a deploy"(room) {
     const { sim, open, tap, bob, server, ballot } = room;
     await bob.add(...range(70).map(String));
-    // Her next page lacks the first chunk of the log. The server is slow to send it, and Bob is not.
+    // Her next page lacks the first chunk of the log. The server is slow to send it, and Bob is
+    // not.
     sim.crash('ada');
     tap.drop = ({ message }) => message.type === 'chunk';
     const ada = open('ada/2', { hasCopy: false });

@@ -5,7 +5,10 @@ import { CopiesIndex } from '../../src/replicated/runtime/copies/journal-index.t
 import { drive, simulateMode } from './room.ts';
 import { range } from './story.ts';
 
-/** One browser. Its logout page has no room open, and runs the logic of forgetAll() on the simulated disk. */
+/**
+ * One browser. Its logout page has no room open, and runs the logic of forgetAll() on the simulated
+ * disk.
+ */
 function browser(seed = 1) {
   const faults: string[] = [];
   const sim = simulateMode('devices', {

@@ -16,7 +16,9 @@ async function stallsOf(sim: Simulation, id: string, forMs: number): Promise<num
   return stalls;
 }
 
-/** Runs one operation of a node's journals inside `around`. Call it before the node opens the state. */
+/**
+ * Runs one operation of a node's journals inside `around`. Call it before the node opens the state.
+ */
 function wrapJournals(
   sim: Simulation,
   id: string,

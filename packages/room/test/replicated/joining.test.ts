@@ -6,7 +6,10 @@ import { Wiretap } from './wiretap.ts';
 const ONE_WAY_MS = 100;
 const latencyMs = [ONE_WAY_MS, ONE_WAY_MS] as const;
 
-/** Counts the one-way trips from the moment that a new guest's links open. Disk writes round to none. */
+/**
+ * Counts the one-way trips from the moment that a new guest's links open. Disk writes round to
+ * none.
+ */
 async function join(sim: Simulation) {
   // Discovery and dialing take one trip each.
   const linkedAt = sim.now + 2 * ONE_WAY_MS;

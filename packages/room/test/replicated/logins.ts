@@ -5,7 +5,10 @@ import type { SimNode, Simulation } from '@doyen/core/testing';
 import { driverOf, idOf } from '../../../../test-support/simulated-links.ts';
 import { instancePrefixOf } from '../../src/replicated/protocol/users.ts';
 
-/** Ties each link of a server that has just started to the user whom `authorize` names for that node, if any. */
+/**
+ * Ties each link of a server that has just started to the user whom `authorize` names for that
+ * node, if any.
+ */
 export function requireLogins(server: SimNode, userOf: (id: string) => string | undefined): void {
   const { machine } = driverOf(server);
   const linkUp = machine.linkUp.bind(machine);
@@ -16,8 +19,8 @@ export function requireLogins(server: SimNode, userOf: (id: string) => string | 
 }
 
 /**
- * Links pages only to the server and to the tabs of their own device, as without `signaling`, also after a
- * partition. Returns a function to call after adding a node.
+ * Links pages only to the server and to the tabs of their own device, as without `signaling`, also
+ * after a partition. Returns a function to call after adding a node.
  */
 export function removeSignaling(sim: Simulation, deviceOf: (id: string) => string): () => void {
   const { net } = sim;

@@ -11,14 +11,17 @@ export interface NamedRoomOptions {
   readonly seed?: number;
   /** The server's option. A test can change it before a deploy. */
   trustMembers?: boolean;
-  /** What pages pass to `joinRoom()`. They have no links to other devices unless `canMeet` is set too. */
+  /**
+   * What pages pass to `joinRoom()`. They have no links to other devices unless `canMeet` is set
+   * too.
+   */
   readonly hasSignaling?: boolean;
   readonly canMeet?: boolean;
 }
 
 /**
- * A room whose server names every user except `guest`. Its state lists who has added what. The page `ada/2` is
- * a second tab on the device of `ada`.
+ * A room whose server names every user except `guest`. Its state lists who has added what. The page
+ * `ada/2` is a second tab on the device of `ada`.
  */
 export function namedRoom(options: NamedRoomOptions = {}) {
   const { seed = 1, hasSignaling = false, canMeet = false } = options;

@@ -11,7 +11,8 @@ import { healTo, leaderOf, MiB, range, watchRollbacks } from './story.ts';
 
 const SEEDS = [1, 2];
 
-// `joinRoom()` uses `combine()`, whose delivery probes are one more thing that a deaf member keeps sending.
+// `joinRoom()` uses `combine()`, whose delivery probes are one more thing that a deaf member keeps
+// sending.
 const redeliver: Redeliver = (view) => new Redelivery(view);
 beforeAll(() => void Object.assign(SimTransport.prototype, { redeliver }));
 afterAll(() => void Reflect.deleteProperty(SimTransport.prototype, 'redeliver'));
@@ -183,7 +184,9 @@ describe.each([2, 3])('M20b: a slow link in a room of %i', (count) => {
   });
 });
 
-/** A killed page says nothing, but its signaling socket closes and its liveness lock is released. */
+/**
+ * A killed page says nothing, but its signaling socket closes and its liveness lock is released.
+ */
 function kill(sim: Simulation, page: string): void {
   sim.crash(page);
   sim.hint(page, 'away');

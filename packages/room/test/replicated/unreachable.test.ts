@@ -6,7 +6,9 @@ import { heal } from './story.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 
-/** Records each distinct `status` and `unreachable` that subscribers see once the state is ready. */
+/**
+ * Records each distinct `status` and `unreachable` that subscribers see once the state is ready.
+ */
 function watch(sim: Simulation, id: string): string[] {
   const list = listOn(sim, id);
   const seen: string[] = [];

@@ -37,7 +37,10 @@ const ACTIONS = {
 const textsOf = ({ items }: { items: readonly { text: string }[] }) =>
   items.map(({ text }) => text);
 
-/** A board that Bob hosts, unless it has a server. A page's id is its device, followed by a tab's number. */
+/**
+ * A board that Bob hosts, unless it has a server. A page's id is its device, followed by a tab's
+ * number.
+ */
 async function office(hasServer: boolean, hasStore = false) {
   const sim = simulate({ seed: 1, nodes: 0 });
   sim.net.latency([20, 20]);
@@ -144,7 +147,8 @@ describe.each([
     const end = (sim: Simulation, id: string) => {
       const node = sim.node(id);
       (node.engine.host as SimHost).lifecycle(event);
-      // The node has already left, but the simulator's checks expect every departure to go through leave().
+      // The node has already left, but the simulator's checks expect every departure to go through
+      // leave().
       if (event === 'pagehide') void node.leave();
       else sim.pause(id);
     };

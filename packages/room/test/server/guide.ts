@@ -9,7 +9,9 @@ export const GUIDE = 'docs/guide/room-server.md';
 export const snippet = (marker: string) => readSnippet(GUIDE, marker);
 export const CINEMA = snippet('// cinema.js');
 
-/** Runs the code block that contains `marker` as a page at `origin`, whose sockets lead to `port`. */
+/**
+ * Runs the code block that contains `marker` as a page at `origin`, whose sockets lead to `port`.
+ */
 export async function open(
   marker: string,
   { port, ...options }: { port: number; origin: string; headers?: Record<string, string> },

@@ -18,7 +18,9 @@ export interface ServerProcess {
   ask(command: string, room?: string, value?: unknown): Promise<any>;
 }
 
-/** Prepares empty storage, and returns a function that starts a server on it. A port of 0 picks one. */
+/**
+ * Prepares empty storage, and returns a function that starts a server on it. A port of 0 picks one.
+ */
 export type Platform = (
   folder: string,
 ) => Promise<(port: number, vars: Record<string, string>) => Promise<ServerProcess>>;

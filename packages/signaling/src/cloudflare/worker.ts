@@ -66,8 +66,9 @@ export async function handleSignaling(request: Request, rooms: RoomNamespace): P
 }
 
 /**
- * Removes members from a room immediately: their nodes fail with `removed`, and their peers close the
- * links to them, except in a private room without tokens. Deny them in `authorize` first, or they can join again.
+ * Removes members from a room immediately: their nodes fail with `removed`, and their peers close
+ * the links to them, except in a private room without tokens. Deny them in `authorize` first, or
+ * they can join again.
  *
  * @param rooms - The namespace bound to the class from {@link signalingRoom}.
  * @param who - Selects the members that match every given property.

@@ -4,13 +4,16 @@ import type { IceServer } from '../protocol/protocol.ts';
 /** A TURN server that shares a secret with this server, such as coturn with `use-auth-secret`. */
 export interface TurnOptions {
   /**
-   * One address or several. `host[:port]` stands for that server over both UDP and TCP. A `turn:` or
-   * `turns:` URL is used as given.
+   * One address or several. `host[:port]` stands for that server over both UDP and TCP. A `turn:`
+   * or `turns:` URL is used as given.
    */
   readonly urls: string | readonly string[];
   /** coturn's `static-auth-secret`. Clients never see it. */
   readonly secret: string;
-  /** How long credentials can open new links. Clients renew them. @defaultValue 86400000, one day */
+  /**
+   * How long credentials can open new links. Clients renew them.
+   * @defaultValue 86400000, one day
+   */
   readonly lifetimeMs?: number;
 }
 

@@ -15,7 +15,10 @@ const GAUGES: Readonly<Record<keyof HubMetrics, string>> = {
 /** Reasons for rejecting a client before the WebSocket upgrade. */
 const EARLY_REFUSALS = ['no such room', 'late request', 'too many connections'] as const;
 
-/** `type` and `code` are the first fields of a message. Parsing all of it would cost more than sending it. */
+/**
+ * `type` and `code` are the first fields of a message. Parsing all of it would cost more than
+ * sending it.
+ */
 const HEAD = /^\{"type":"(\w+)"(?:,"code":"(\w+)")?/;
 
 /** Server counters. They never include addresses, room ids or message contents. */

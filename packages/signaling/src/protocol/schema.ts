@@ -4,7 +4,9 @@ import * as v from 'valibot';
 /** A non-negative safe integer. */
 export const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 
-/** Returns a copy of `value` without unknown fields, or `undefined` if it does not match the schema. */
+/**
+ * Returns a copy of `value` without unknown fields, or `undefined` if it does not match the schema.
+ */
 export function read<T>(schema: v.GenericSchema<unknown, T>, value: unknown): T | undefined {
   const result = v.safeParse(schema, value, { abortEarly: true });
   return result.success ? result.output : undefined;

@@ -11,7 +11,10 @@ declare const page: TestPage;
 declare const member: TestMember;
 
 const PATIENCE = { timeout: 30_000 };
-/** Firefox often drops its goodbye. Failover then takes 1.2 s with the signaling hint, and over 4 s without. */
+/**
+ * Firefox often drops its goodbye. Failover then takes 1.2 s with the signaling hint, and over 4 s
+ * without.
+ */
 const FAILOVER_LIMIT_MS = 4_000;
 
 const start = (options: Parameters<TestPage['start']>[0]) => page.start(options);

@@ -10,7 +10,10 @@ declare const page: TestPage;
 declare const member: TestMember;
 
 const [HOST, GUEST] = [1, 2];
-/** A repair takes 3 to 5 s, and waiting for ICE to fail takes at least 15 s. The margin is for busy machines. */
+/**
+ * A repair takes 3 to 5 s, and waiting for ICE to fail takes at least 15 s. The margin is for busy
+ * machines.
+ */
 const REPAIR_LIMIT_MS = 12_000;
 
 describe.runIf(canCreateNamespaces)('two browsers behind symmetric NATs, with coturn', () => {
@@ -93,7 +96,10 @@ describe.runIf(canCreateNamespaces)('two browsers with public addresses, with co
     await site?.close();
   });
 
-  /** Returns the signals that an ordinary host receives, and how many packets come from the guest's address. */
+  /**
+   * Returns the signals that an ordinary host receives, and how many packets come from the guest's
+   * address.
+   */
   async function observeGuest(iceTransportPolicy: 'all' | 'relay') {
     const countPackets = network.countPackets(HOST, GUEST_ADDRESS);
     const [host, guest] = (await Promise.all(browsers.map((one) => one.newPage()))) as [Page, Page];

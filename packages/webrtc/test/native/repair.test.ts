@@ -11,7 +11,10 @@ const it = test.extend<{ room: Room }>({
   },
 });
 
-/** WebRTC for the offering end, whose first channel can be made to drop frames while ICE stays connected. */
+/**
+ * WebRTC for the offering end, whose first channel can be made to drop frames while ICE stays
+ * connected.
+ */
 function breakableRtc() {
   const { rtc, connections } = watchedRtc();
   const channels: RTCDataChannel[] = [];

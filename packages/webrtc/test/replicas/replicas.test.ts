@@ -54,7 +54,10 @@ const PROGRAMS = {
     await node.leadership.lead(checkMail);`,
 };
 
-/** Returns a free port below the ephemeral range, so that no outgoing socket takes it during a restart. */
+/**
+ * Returns a free port below the ephemeral range, so that no outgoing socket takes it during a
+ * restart.
+ */
 async function freePort(): Promise<number> {
   const server = createServer().listen(nextPort++);
   const isFree = await once(server, 'listening').then(
@@ -132,7 +135,8 @@ async function deploy(
     });
     const kill = superviseGroup(child);
     const closed = once(child, 'close');
-    // The kill is asynchronous, and a voter that is still running would write to the folder that is deleted next.
+    // The kill is asynchronous, and a voter that is still running would write to the folder that is
+    // deleted next.
     onTestFinished(async () => {
       kill();
       await closed;

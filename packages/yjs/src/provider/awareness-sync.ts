@@ -21,8 +21,9 @@ export interface AwarenessSyncContext {
 /**
  * Replicates awareness states (Y3).
  *
- * Each participant broadcasts its own state, which is removed when it leaves. To restore a state that
- * was removed by mistake, its owner must renew it, because receivers ignore updates with an unchanged clock.
+ * Each participant broadcasts its own state, which is removed when it leaves. To restore a state
+ * that was removed by mistake, its owner must renew it, because receivers ignore updates with an
+ * unchanged clock.
  */
 export class AwarenessSync {
   readonly #context: AwarenessSyncContext;
@@ -35,15 +36,19 @@ export class AwarenessSync {
 
   open(): void {
     const { awareness } = this.#context;
-    // A document's next provider has the same client ID, but a new awareness whose clock starts at 0.
-    // Other members would ignore its cursor until that clock had passed the one that they remember.
+    // A document's next provider has the same client ID, but a new awareness whose clock starts at
+    // 0. Other members would ignore its cursor until that clock had passed the one that they
+    // remember.
     const meta = awareness.meta.get(awareness.clientID);
     if (meta) meta.clock = Math.max(meta.clock, lastClocks.get(awareness.doc) ?? 0);
     awareness.on('update', this.#onUpdate);
     this.renew();
   }
 
-  /** Removes these participants' states. The others belong to the application or another provider, so they stay. */
+  /**
+   * Removes these participants' states. The others belong to the application or another provider,
+   * so they stay.
+   */
   close(participants: readonly Participant[]): void {
     const { awareness, origin } = this.#context;
     awareness.off('update', this.#onUpdate);
@@ -57,8 +62,9 @@ export class AwarenessSync {
   }
 
   /**
-   * Advances the local state's clock, so that receivers accept it as new, and sends it to one member or
-   * all. If each member answered each newcomer with a broadcast, 30 arrivals would cost 27,000 messages.
+   * Advances the local state's clock, so that receivers accept it as new, and sends it to one
+   * member or all. If each member answered each newcomer with a broadcast, 30 arrivals would cost
+   * 27,000 messages.
    */
   renew(memberId?: string): void {
     const { awareness } = this.#context;
@@ -78,9 +84,9 @@ export class AwarenessSync {
   }
 
   /**
-   * Keeps states from expiring, because y-protocols renews them with an interval that is throttled in a
-   * hidden page (Y3c). A member without a timer worker ticks late too, but answers a request promptly.
-   * Call every few seconds.
+   * Keeps states from expiring, because y-protocols renews them with an interval that is throttled
+   * in a hidden page (Y3c). A member without a timer worker ticks late too, but answers a request
+   * promptly. Call every few seconds.
    */
   tick(): void {
     const { awareness, room } = this.#context;
@@ -129,7 +135,10 @@ export class AwarenessSync {
     this.#guard(() => applyAwarenessUpdate(awareness, update, origin), { member: id });
   }
 
-  /** Every change runs the application's listeners. One that throws would leave a connect or disconnect half done. */
+  /**
+   * Every change runs the application's listeners. One that throws would leave a connect or
+   * disconnect half done.
+   */
   #guard(change: () => void, about: Pick<ProviderFault, 'member'> = {}): void {
     try {
       change();
@@ -154,7 +163,10 @@ export class AwarenessSync {
   }
 }
 
-/** Validates an awareness update and returns its only client ID. @throws Error if it is malformed. */
+/**
+ * Validates an awareness update and returns its only client ID.
+ * @throws Error if it is malformed.
+ */
 function clientOf(update: Uint8Array): number {
   const decoder = decoding.createDecoder(update);
   if (decoding.readVarUint(decoder) !== 1)

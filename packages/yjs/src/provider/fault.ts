@@ -2,7 +2,9 @@
 export type ProviderFaultCode =
   /** A member sent invalid data, which was ignored. Check what the sender runs. */
   | 'malformed'
-  /** Yjs rejected an update, or a document or awareness observer threw. Fix the error in `cause`. */
+  /**
+   * Yjs rejected an update, or a document or awareness observer threw. Fix the error in `cause`.
+   */
   | 'apply-failed'
   /** A message to a member exceeded 16 MiB and was not sent. Split the document. */
   | 'too-large';

@@ -16,7 +16,9 @@ type Cursor = { readonly id: number; readonly clock: number; readonly state: str
 interface Document {
   /** The provider's own cursor, as it was last sent. */
   own?: Cursor;
-  /** The clocks of the other cursors. The provider's `Awareness` has an entry for each of these too. */
+  /**
+   * The clocks of the other cursors. The provider's `Awareness` has an entry for each of these too.
+   */
   readonly others: Map<number, number>;
   /** The cursors from before the last move that the new connection has not reported yet. */
   unconfirmed: Set<number>;
@@ -166,5 +168,7 @@ function readCursors({ body }: Head): Cursor[] {
 }
 
 const REMOVED = 'null';
-/** How long after a connection's first answer the other tabs may take to announce themselves again. */
+/**
+ * How long after a connection's first answer the other tabs may take to announce themselves again.
+ */
 const CONFIRM_TIMEOUT_MS = 2000;

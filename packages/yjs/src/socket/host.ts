@@ -28,8 +28,8 @@ export class Host {
   }
 
   /**
-   * A leader that wakes from a hang may find the last edits of a tab that has closed meanwhile. It therefore
-   * passes frames on even if it no longer leads (Y37).
+   * A leader that wakes from a hang may find the last edits of a tab that has closed meanwhile. It
+   * therefore passes frames on even if it no longer leads (Y37).
    */
   onRequest(member: string, id: number, request: Request, isLeader: boolean): void {
     const client = this.#clientsOf(member).find((each) => each.id === id);
@@ -65,8 +65,8 @@ export class Host {
   }
 
   /**
-   * Closes all connections now, and removes all cursors, because the other tabs may be closing too. Those that
-   * stay announce theirs again as they move (Y36).
+   * Closes all connections now, and removes all cursors, because the other tabs may be closing too.
+   * Those that stay announce theirs again as they move (Y36).
    *
    * @param self - This member's id.
    * @param reply - Sent to the other members' sockets that are still attached.
@@ -132,7 +132,10 @@ export class Host {
     else this.#connect(client)?.add(client, { isMoved });
   }
 
-  /** Returns the connection that is being opened. The clients that need a new one at about the same time share it. */
+  /**
+   * Returns the connection that is being opened. The clients that need a new one at about the same
+   * time share it.
+   */
   #connect(client: Client): Connection | undefined {
     const known = this.#find('connecting');
     if (known) return known;

@@ -20,8 +20,8 @@ import { explainUnshared } from './warnings.ts';
 /** Shares a connection among the tabs of one browser. */
 export interface TabsSocketOptions {
   /**
-   * The id of the user who is logged in, or `null` in an app without logins. Only tabs with the same `user` share a
-   * connection, because Doyen cannot see whose cookie it carries.
+   * The id of the user who is logged in, or `null` in an app without logins. Only tabs with the
+   * same `user` share a connection, because Doyen cannot see whose cookie it carries.
    */
   readonly user: string | null;
   readonly node?: never;
@@ -30,28 +30,31 @@ export interface TabsSocketOptions {
 /** Shares a y-websocket connection among the members of a cluster. */
 export interface NodeSocketOptions {
   /**
-   * A node from `join()`. All of its members edit under the leader's login. A member whose URL the leader has
-   * not opened itself uses a plain WebSocket.
+   * A node from `join()`. All of its members edit under the leader's login. A member whose URL the
+   * leader has not opened itself uses a plain WebSocket.
    */
   readonly node: DoyenNode;
   readonly user?: never;
 }
 
 /**
- * Returns a WebSocket class for a Yjs provider's `WebSocketPolyfill` option. Sockets with the same URL,
- * subprotocols and `user` share one connection, which the leading tab holds.
+ * Returns a WebSocket class for a Yjs provider's `WebSocketPolyfill` option. Sockets with the same
+ * URL, subprotocols and `user` share one connection, which the leading tab holds.
  *
- * The provider behaves as it does on a plain WebSocket. When the leader closes, crashes or hangs, the other
- * sockets stay open, and sync on the next leader's connection. On Hocuspocus, they emit `open`
- * again. Where sharing cannot work, a socket is a plain WebSocket, and logs the reason once per
- * page. Without tabs, as in server rendering, it always is.
+ * The provider behaves as it does on a plain WebSocket. When the leader closes, crashes or hangs,
+ * the other sockets stay open, and sync on the next leader's connection. On Hocuspocus, they emit
+ * `open` again. Where sharing cannot work, a socket is a plain WebSocket, and logs the reason once
+ * per page. Without tabs, as in server rendering, it always is.
  *
  * @param protocol - What the provider speaks.
  * @param options - `user`, or with y-websocket `node`.
- * @throws TypeError for an unknown protocol or option, or unless exactly one of `user` and `node` is given.
+ * @throws TypeError for an unknown protocol or option, or unless exactly one of `user` and `node`
+ * is given.
  * @example
  * const WebSocketPolyfill = sharedSocket('y-websocket', { user: session.userId });
- * const provider = new WebsocketProvider('wss://sync.example', 'notes', doc, { WebSocketPolyfill });
+ * const provider = new WebsocketProvider('wss://sync.example', 'notes', doc, {
+ *   WebSocketPolyfill,
+ * });
  */
 export function sharedSocket(
   protocol: 'y-websocket',
@@ -157,5 +160,8 @@ const RULES: Rules<Options> = {
 
 const PERMANENT_REASONS: readonly UnshareReason[] = ['address-in-use', 'too-large'];
 
-/** Once site data is cleared, this page cannot see the locks of newer tabs, so it must not join them again (B8c). */
+/**
+ * Once site data is cleared, this page cannot see the locks of newer tabs, so it must not join them
+ * again (B8c).
+ */
 let hasStaleLocks = false;

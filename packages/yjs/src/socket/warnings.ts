@@ -1,6 +1,8 @@
 import type { UnshareReason } from './attachment.ts';
 
-/** Says why a socket uses a plain WebSocket. The text never has its URL, which may contain a token. */
+/**
+ * Says why a socket uses a plain WebSocket. The text never has its URL, which may contain a token.
+ */
 export function explainUnshared(reason: UnshareReason, cause?: unknown): void {
   const detail = cause instanceof Error ? ` ${cause.message}` : '';
   warnOnce(reason, `This page uses a WebSocket of its own, because ${REASONS[reason]}.${detail}`);

@@ -52,7 +52,9 @@ describe('suspended tabs', { timeout: 150_000 }, () => {
     return tab;
   }
 
-  /** Writes in the remaining tabs, and waits until they have a new leader and each other's edits. */
+  /**
+   * Writes in the remaining tabs, and waits until they have a new leader and each other's edits.
+   */
   async function untilFailover(...pieces: readonly string[]): Promise<string> {
     const others = ['two', 'three'];
     for (const name of others) await meeting.write(name, `<${name}>`);

@@ -65,7 +65,9 @@ export class Network {
     for (const end of this.ends) if (end.tab === (tab ?? end.tab)) end.close(1006);
   }
 
-  /** Runs `arrive` in a tab or, without one, on the server. A tab that hangs gets it when it wakes. */
+  /**
+   * Runs `arrive` in a tab or, without one, on the server. A tab that hangs gets it when it wakes.
+   */
   carry(tab: string, arrive: () => void): void {
     if (this.state === 'silent') return;
     if (tab !== '' && !this.sim.running.includes(tab)) return;

@@ -82,7 +82,8 @@ async function play(options: OfficeOptions & { seed: number }, hasOutages: boole
   for (let step = 0; step < 8; step++) {
     const endings = editors.size > 2 ? (['close', 'crash'] as const) : [];
     await faults[dice.pick(['open', 'hang', ...endings, ...(hasOutages ? OUTAGE : [])])]();
-    // Without signaling, a mesh that loses a second member before it has replaced the first takes 20 s.
+    // Without signaling, a mesh that loses a second member before it has replaced the first takes
+    // 20 s.
     await type(options.engine === 'mesh' ? 7000 : dice.below(3000));
   }
   // A provider that has reconnected is without its cursor for up to 15 s, also on a plain socket.

@@ -16,7 +16,9 @@ export interface Login {
 /** A sync server on a free port, which also serves the test's pages. */
 export class SyncServer {
   judge: (login: Login) => 'write' | 'read' | 'deny' = () => 'write';
-  /** Runs first for each connection. If it returns `false`, the real server does not get the socket. */
+  /**
+   * Runs first for each connection. If it returns `false`, the real server does not get the socket.
+   */
   intercept: (socket: WebSocket, serve: () => void) => boolean = () => true;
   isDown = false;
   /** Bytes of WebSocket frames, in both directions. */

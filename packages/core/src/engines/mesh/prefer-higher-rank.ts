@@ -1,7 +1,10 @@
 import type { Feature } from '../../node/feature.ts';
 import type { MeshEngine } from './mesh-engine.ts';
 
-/** Turns a preemption into a handover while the leader has a job, so that two runs do not overlap (J2e). */
+/**
+ * Turns a preemption into a handover while the leader has a job, so that two runs do not overlap
+ * (J2e).
+ */
 export function preferHigherRank({ driver, host }: MeshEngine): Feature {
   return {
     propose() {

@@ -4,7 +4,10 @@ import type { MeshEngine, NamedOptions } from './mesh-engine.ts';
 import { StoredRecord } from './stored-record.ts';
 import { VoterStorage } from './voter-storage.ts';
 
-/** Recovers the epoch and vote of earlier runs from `store` and `minEpoch`, and persists later changes. */
+/**
+ * Recovers the epoch and vote of earlier runs from `store` and `minEpoch`, and persists later
+ * changes.
+ */
 export function recover(options: NamedOptions, engine: MeshEngine): void {
   const { cluster, id, election, minEpoch, store } = options;
   const { driver, host, lifetime } = engine;

@@ -7,8 +7,8 @@ import type { Store } from '../../store/store.ts';
 import type { Driver } from './driver.ts';
 
 /**
- * A node's record in the application's store, which holds its vote or its epoch. Reads and writes are
- * retried until they succeed (E22). Callers run one at a time.
+ * A node's record in the application's store, which holds its vote or its epoch. Reads and writes
+ * are retried until they succeed (E22). Callers run one at a time.
  */
 export class StoredRecord {
   readonly #store: Store;
@@ -75,7 +75,9 @@ export class StoredRecord {
     }
   }
 
-  /** Ends all retries, and gives the caller's remaining `writes` a limited time to finish (E22c). */
+  /**
+   * Ends all retries, and gives the caller's remaining `writes` a limited time to finish (E22c).
+   */
   async close(writes: Promise<void>): Promise<void> {
     this.#closing.abort();
     await within(MAX_LAST_WRITE_MS, writes, { clock: this.#driver.host });
@@ -104,8 +106,8 @@ export class StoredRecord {
 
   /**
    * A failed write leaves either value in the store, so only a third one proves a second writer
-   * (E22a). Finding `bytes` there is not enough: after a failed `fsync`, a read can return data that
-   * is not on disk (Q1e).
+   * (E22a). Finding `bytes` there is not enough: after a failed `fsync`, a read can return data
+   * that is not on disk (Q1e).
    */
   async #swapAgain(bytes: Uint8Array): Promise<boolean> {
     const found = await this.#read();

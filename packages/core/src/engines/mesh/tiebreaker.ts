@@ -1,7 +1,10 @@
 import type { Tiebreak } from '../../base/member.ts';
 import { formatValue } from '../../base/validation.ts';
 
-/** Wraps an application's tiebreaker so that a bad reading becomes `null`. Reports the first one (E19). */
+/**
+ * Wraps an application's tiebreaker so that a bad reading becomes `null`. Reports the first one
+ * (E19).
+ */
 export function checkedTiebreaker(
   read: () => Tiebreak | null,
   report: (message: string, cause: unknown) => void,

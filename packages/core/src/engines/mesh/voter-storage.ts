@@ -16,7 +16,8 @@ export class VoterStorage {
   constructor(driver: Driver, record: StoredRecord) {
     this.#driver = driver;
     this.#record = record;
-    // Draw the id now: after this task, a simulation without jitter returns constant random numbers.
+    // Draw the id now: after this task, a simulation without jitter returns constant random
+    // numbers.
     this.#freshId = uid(driver.host);
     driver.store = (effect) => {
       this.#writes = record.use(() => this.#write(effect));

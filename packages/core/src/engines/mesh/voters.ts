@@ -26,8 +26,8 @@ export class Voters extends TypedEventTarget<VotersEventMap> {
   }
 
   /**
-   * This node's role: `voter`, `observer` (follows but does not vote, as while its store fails), `founding` (the initial voters
-   * are bootstrapping) or `starting` (the store is being read).
+   * This node's role: `voter`, `observer` (follows but does not vote, as while its store fails),
+   * `founding` (the initial voters are bootstrapping) or `starting` (the store is being read).
    */
   get role(): VoterRole {
     return 'observer';
@@ -50,7 +50,8 @@ export class Voters extends TypedEventTarget<VotersEventMap> {
   }
 
   /**
-   * Removes a voter, even an offline one. Unlike after an automatic removal, no leader adds it back.
+   * Removes a voter, even an offline one. Unlike after an automatic removal, no leader adds it
+   * back.
    *
    * With `evidence`, waits while voters that are behind the leader would form a majority. After 10
    * s the change is refused with the rule `voters-behind`.
@@ -61,8 +62,8 @@ export class Voters extends TypedEventTarget<VotersEventMap> {
    * @param id - The voter's `id`.
    * @returns A promise that resolves once a majority of voters has stored the change, and no
    * `replicated()` state on this node depends on the removed voter.
-   * @throws The same errors as `add()`, or `DoyenError` with code `timeout` if the voter was removed
-   * but a replicated state still depends on it after 10 s.
+   * @throws The same errors as `add()`, or `DoyenError` with code `timeout` if the voter was
+   * removed but a replicated state still depends on it after 10 s.
    */
   async remove(id: string): Promise<void> {
     await this.change({ kind: 'remove', id });

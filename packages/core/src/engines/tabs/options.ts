@@ -23,7 +23,8 @@ export interface JoinTabsOptions {
    * leader and a follower disagree, the larger value applies. Closed and crashed tabs are still
    * replaced immediately.
    *
-   * The successor of a hung leader gets twice as long, up to 30 s, until it has gone two minutes without blocking.
+   * The successor of a hung leader gets twice as long, up to 30 s, until it has gone two minutes
+   * without blocking.
    * @defaultValue 3000
    */
   readonly hangTimeoutMs?: number;
@@ -35,8 +36,8 @@ export interface JoinTabsOptions {
   readonly preferVisible?: { readonly afterMs: number };
   /**
    * Returns an epoch that new terms must exceed, for a resource that has seen higher epochs than
-   * this browser. If it fails or takes over 5 s, the tab emits a `callback-failed` fault and calls it
-   * again with backoff. The tab is not a candidate until it has answered.
+   * this browser. If it fails or takes over 5 s, the tab emits a `callback-failed` fault and calls
+   * it again with backoff. The tab is not a candidate until it has answered.
    */
   readonly minEpoch?: (options: { readonly signal: AbortSignal }) => Promise<number>;
   /**

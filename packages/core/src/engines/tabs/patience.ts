@@ -2,7 +2,8 @@
  * The hang timeout that a tab announces, which its followers honor while it leads.
  *
  * A job with a long synchronous step blocks each successor too, so with a fixed timeout it would
- * restart forever. A tab that replaces a hung leader therefore asks for twice that leader's timeout (B7d).
+ * restart forever. A tab that replaces a hung leader therefore asks for twice that leader's timeout
+ * (B7d).
  */
 export class Patience {
   timeoutMs: number;

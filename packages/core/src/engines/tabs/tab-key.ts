@@ -7,10 +7,10 @@ import { webLocks } from '../../platform/runtime.ts';
 /**
  * Returns a key for this tab that survives reloads, for use as a node's `id` or in its `meta`.
  *
- * The key is stored in `sessionStorage` and reserved with a Web Lock, so a duplicated tab or a frame
- * gets its own. A page in the back/forward cache cannot hold the lock. If a duplicate takes the key
- * meanwhile, the page gets a new one when it returns, and a node that it joined with the old one fails
- * with `duplicate-id`.
+ * The key is stored in `sessionStorage` and reserved with a Web Lock, so a duplicated tab or a
+ * frame gets its own. A page in the back/forward cache cannot hold the lock. If a duplicate takes
+ * the key meanwhile, the page gets a new one when it returns, and a node that it joined with the
+ * old one fails with `duplicate-id`.
  *
  * @param name - Distinguishes multiple keys in one tab.
  * @returns The key, which is otherwise stable for a given `name`.

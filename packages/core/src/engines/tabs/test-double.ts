@@ -1,5 +1,5 @@
-// Separate from join.ts, whose `import()` would otherwise be reachable from internal.ts. esbuild would
-// then wrap the whole mesh engine in lazy initializers, which adds 2% to a room's Worker.
+// Separate from join.ts, whose `import()` would otherwise be reachable from internal.ts. esbuild
+// would then wrap the whole mesh engine in lazy initializers, which adds 2% to a room's Worker.
 import type { DoyenNode } from '../../node/node.ts';
 import { isBrowser } from '../../platform/runtime.ts';
 import type { JoinTabsOptions } from './options.ts';

@@ -17,7 +17,8 @@ export function joinWithoutLocks(options: JoinTabsOptions): DoyenNode {
     read: async () => new TextEncoder().encode(String(await countEpoch(0).catch(() => 0))),
     write: async (_key: string, bytes: Uint8Array) => {
       const epoch = Number(new TextDecoder().decode(bytes));
-      // A node waits for a write that rejects, and all tabs share this storage, so none would lead (B9a).
+      // A node waits for a write that rejects, and all tabs share this storage, so none would lead
+      // (B9a).
       await countEpoch(epoch - 1).catch((error: unknown) => {
         if (!node.hasEnded)
           node.featureHost.fault(

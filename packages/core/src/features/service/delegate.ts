@@ -1,5 +1,5 @@
-// What it takes to run a service's methods somewhere else, such as in a worker. None of it touches a
-// node, so a worker's bundle stays small.
+// What it takes to run a service's methods somewhere else, such as in a worker. None of it touches
+// a node, so a worker's bundle stays small.
 
 import { DoyenError } from '../../base/error.ts';
 import type { ReturnAddress } from './protocol/parcel.ts';

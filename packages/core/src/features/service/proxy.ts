@@ -23,9 +23,10 @@ export interface Route {
 /**
  * Sends several calls to the same leader, as a transaction requires.
  *
- * Once one call may have started, the others run on the same leader or reject with `interrupted`, even
- * if `idempotent` names them. A planned handover waits up to 10 s for the callback. Methods see the scope as
- * `call.scope`, whose signal tells them when to roll back. Other callers are not locked out.
+ * Once one call may have started, the others run on the same leader or reject with `interrupted`,
+ * even if `idempotent` names them. A planned handover waits up to 10 s for the callback. Methods
+ * see the scope as `call.scope`, whose signal tells them when to roll back. Other callers are not
+ * locked out.
  *
  * @param api - A proxy from `service()` or `shared()`. A pinned proxy reuses its scope.
  * @param callback - Receives the pinned proxy. Calls that outlive it reject with `canceled`.

@@ -18,14 +18,15 @@ import type { Methods, Service, ServiceFactory, ServiceOptions } from './types.t
 /**
  * Defines a service that runs on the leader, and returns a proxy through which this node calls it.
  *
- * Calls wait while there is no leader or the service is opening, and start in the order in which this
- * node made them. A call runs at most once unless `idempotent` names its method. It settles with the
- * method's result or error, or rejects with a {@link DoyenError}: `interrupted` (it may have run),
- * `timeout`, `not-found`, `service-closed`, `busy` or `left`.
+ * Calls wait while there is no leader or the service is opening, and start in the order in which
+ * this node made them. A call runs at most once unless `idempotent` names its method. It settles
+ * with the method's result or error, or rejects with a {@link DoyenError}: `interrupted` (it may
+ * have run), `timeout`, `not-found`, `service-closed`, `busy` or `left`.
  *
  * @param node - The node that `join()` resolved with.
  * @param name - Identifies the service within the cluster: 1 to 128 bytes of UTF-8.
- * @param factory - Runs whenever this node becomes the leader. Pass `null` to only call the service.
+ * @param factory - Runs whenever this node becomes the leader. Pass `null` to only call the
+ * service.
  * @returns A proxy whose methods take one input and optional call options.
  * @throws TypeError or RangeError for an invalid argument; RangeError if this node already has a
  * factory for the name.

@@ -20,8 +20,9 @@ import type { Entry } from './state/state-table.ts';
  * Returns a value that the leader publishes to every member, including members that join later.
  *
  * Use it for values that the leader could recompute, such as a connection status or a query result.
- * It lives in memory, and `set()` does not wait for other members, so a crash or a network partition
- * can lose the latest values. When a partition heals, the winning side's value replaces the other's.
+ * It lives in memory, and `set()` does not wait for other members, so a crash or a network
+ * partition can lose the latest values. When a partition heals, the winning side's value replaces
+ * the other's.
  *
  * @param node - The node that `join()` resolved with.
  * @param name - Identifies the state within the cluster: 1 to 128 bytes of UTF-8.
@@ -67,8 +68,8 @@ export class SharedState<T> extends TypedEventTarget<{ change: Event }> {
   }
 
   /**
-   * Resolves once `value` is the cluster's value rather than the local placeholder, or once it is known
-   * that no leader has set one. Waits while the cluster has no leader.
+   * Resolves once `value` is the cluster's value rather than the local placeholder, or once it is
+   * known that no leader has set one. Waits while the cluster has no leader.
    *
    * @throws The reason of `signal`; {@link DoyenError} `left` if the node leaves first.
    */
@@ -78,15 +79,16 @@ export class SharedState<T> extends TypedEventTarget<{ change: Event }> {
   }
 
   /**
-   * Publishes a copy of the whole value. A slow member may skip intermediate values, but not the last.
+   * Publishes a copy of the whole value. A slow member may skip intermediate values, but not the
+   * last.
    *
-   * After a pause, the value is held until the term is confirmed: `value` returns it on this node, and
-   * subscribers are notified later. It is rolled back if the term ends instead.
+   * After a pause, the value is held until the term is confirmed: `value` returns it on this node,
+   * and subscribers are notified later. It is rolled back if the term ends instead.
    *
    * @param term - The term that was passed to a `lead()` callback or a service factory.
    * @param next - Any structured-cloneable value.
-   * @throws {@link DoyenError} `leadership-lost` if the term has ended; TypeError if the value cannot be
-   * sent; RangeError if it is too large. The state is unchanged in each case.
+   * @throws {@link DoyenError} `leadership-lost` if the term has ended; TypeError if the value
+   * cannot be sent; RangeError if it is too large. The state is unchanged in each case.
    */
   set(term: Term, next: T): void {
     const operation = `state(${formatValue(this.#entry.name)}).set()`;

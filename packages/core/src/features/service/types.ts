@@ -12,8 +12,8 @@ export type Methods =
 
 /**
  * Opens a service's resources on the leader and returns its methods. Release the resources when
- * `term.signal` aborts. In a planned handover, that happens after running calls have finished. A factory
- * without methods can return a function instead, which is called at that point.
+ * `term.signal` aborts. In a planned handover, that happens after running calls have finished. A
+ * factory without methods can return a function instead, which is called at that point.
  */
 export type ServiceFactory<M extends Methods> = (term: Term) => M | Promise<M>;
 
@@ -21,7 +21,8 @@ export type ServiceFactory<M extends Methods> = (term: Term) => M | Promise<M>;
 export interface ServiceOptions<M extends Methods> {
   /**
    * Methods that are safe to run more than once. If the leader is lost during such a call, the next
-   * leader runs it again with the same `call.id`. Other interrupted calls reject with `interrupted`.
+   * leader runs it again with the same `call.id`. Other interrupted calls reject with
+   * `interrupted`.
    */
   readonly idempotent?: readonly ((keyof M & string) | (Methods extends M ? string : never))[];
   /**
@@ -30,8 +31,9 @@ export interface ServiceOptions<M extends Methods> {
    */
   readonly signal?: AbortSignal;
   /**
-   * How long the factory may take before it counts as failed, in milliseconds. After a timeout, it gets
-   * twice as long. Raise it for a migration that can take longer than that, or it will never finish.
+   * How long the factory may take before it counts as failed, in milliseconds. After a timeout, it
+   * gets twice as long. Raise it for a migration that can take longer than that, or it will never
+   * finish.
    * @defaultValue 25000
    */
   readonly openTimeoutMs?: number;
@@ -45,7 +47,10 @@ export interface CallContext {
   readonly from: Member;
   /** The epoch of the term in which the method runs. */
   readonly epoch: number;
-  /** Aborts when the caller stops waiting or reading, when it disappears, or when the service closes. */
+  /**
+   * Aborts when the caller stops waiting or reading, when it disappears, or when the service
+   * closes.
+   */
   readonly signal: AbortSignal;
   /** Set for calls that were made inside `withLeader()`. */
   readonly scope: CallScope | undefined;
@@ -64,9 +69,9 @@ export interface CallOptions {
   /** Rejects the call with the signal's reason, and aborts `call.signal` on the leader. */
   readonly signal?: AbortSignal;
   /**
-   * How long the call may take, in milliseconds. For a stream: how long it may take to start, and to
-   * restart after each loss of the leader. A stream that is retried does not count the time in which a
-   * leader is opening or reopening the service.
+   * How long the call may take, in milliseconds. For a stream: how long it may take to start, and
+   * to restart after each loss of the leader. A stream that is retried does not count the time in
+   * which a leader is opening or reopening the service.
    * @defaultValue 30000
    */
   readonly timeoutMs?: number;
@@ -75,15 +80,17 @@ export interface CallOptions {
 /** Options for a method that returns an async iterable. */
 export interface StreamOptions<Input, Item> extends CallOptions {
   /**
-   * Continues the stream after a change of leader, a reopening or an `overflow`: receives the last item
-   * and returns the new input. If no item has arrived yet, the original input is used. The method need
-   * not be listed in `idempotent`. If it throws, the stream ends with `callback-failed`.
+   * Continues the stream after a change of leader, a reopening or an `overflow`: receives the last
+   * item and returns the new input. If no item has arrived yet, the original input is used. The
+   * method need not be listed in `idempotent`. If it throws, the stream ends with
+   * `callback-failed`.
    */
   readonly resume?: (lastItem: Item) => Input;
   /**
-   * For a stream without `resume`: called after it has started again from its original input, so it may
-   * have missed items. The reader has had all earlier items by then, and none of the later ones. The
-   * method need not be listed in `idempotent`. If it throws or rejects, the stream ends with `callback-failed`.
+   * For a stream without `resume`: called after it has started again from its original input, so it
+   * may have missed items. The reader has had all earlier items by then, and none of the later
+   * ones. The method need not be listed in `idempotent`. If it throws or rejects, the stream ends
+   * with `callback-failed`.
    */
   readonly onRestart?: () => unknown;
 }

@@ -10,7 +10,9 @@ export const environment = {
   isBrowser: hasTabs,
   join: (options: JoinTabsOptions): Promise<DoyenNode> =>
     (testDouble.join ?? joinCurrentTabs)(options),
-  /** Listens on a BroadcastChannel until `signal` aborts. Fake tabs have no workers to hear from. */
+  /**
+   * Listens on a BroadcastChannel until `signal` aborts. Fake tabs have no workers to hear from.
+   */
   listen(name: string, listener: (data: unknown) => void, signal: AbortSignal): void {
     if (testDouble.join || signal.aborted) return;
     const channel = openChannel(name);

@@ -25,8 +25,9 @@ export function reportSiteDataCleared(): void {
 }
 
 /**
- * Like `join()`, but also works after site data was cleared. Chromium leaves existing documents with a
- * lock manager that new ones cannot see (B8c), so this borrows the lock manager of a new, empty frame.
+ * Like `join()`, but also works after site data was cleared. Chromium leaves existing documents
+ * with a lock manager that new ones cannot see (B8c), so this borrows the lock manager of a new,
+ * empty frame.
  */
 export async function joinCurrentTabs(options: JoinTabsOptions): Promise<DoyenNode> {
   watchStorage(reportSiteDataCleared);

@@ -29,7 +29,10 @@ export interface TransportHarness {
 export interface TransportCapabilities {
   /** Largest message that the transport carries, at least 64 KiB. */
   readonly maxBytes: number;
-  /** How long a link may take to come up, or a message to arrive, in milliseconds. @defaultValue 5000 */
+  /**
+   * How long a link may take to come up, or a message to arrive, in milliseconds.
+   * @defaultValue 5000
+   */
   readonly eventTimeoutMs?: number;
   /** How long to wait before concluding that no more events will arrive. @defaultValue 50 */
   readonly quietMs?: number;

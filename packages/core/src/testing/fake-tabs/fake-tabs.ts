@@ -12,11 +12,11 @@ import type { FakeTab, FakeTabs } from './types.ts';
 let uninstall: (() => void) | undefined;
 
 /**
- * Runs `shared()`, `join()` from `@doyen/core/tabs` and the React hooks in an in-memory browser, for
- * tests in jsdom or Node.js. It also applies to modules that have already been imported.
+ * Runs `shared()`, `join()` from `@doyen/core/tabs` and the React hooks in an in-memory browser,
+ * for tests in jsdom or Node.js. It also applies to modules that have already been imported.
  *
- * Each `joinRoom()` joins as another device, in memory. It contacts neither `signaling` nor `server`, so a
- * member hosts, and the state lasts until the last one leaves.
+ * Each `joinRoom()` joins as another device, in memory. It contacts neither `signaling` nor
+ * `server`, so a member hosts, and the state lasts until the last one leaves.
  *
  * Calling it again closes the previous browser, so tests in one file cannot use it concurrently.
  *

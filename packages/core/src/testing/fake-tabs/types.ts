@@ -4,11 +4,14 @@ import type { DoyenNode } from '../../node/node.ts';
 
 /** An in-memory browser, in which the code under test is one tab. No function needs `this`. */
 export interface FakeTabs {
-  /** Opens another tab. The first tab that uses a resource or joins a cluster becomes its leader. */
+  /**
+   * Opens another tab. The first tab that uses a resource or joins a cluster becomes its leader.
+   */
   readonly open: () => FakeTab;
   /**
-   * Replaces a resource's factory, for every tab and key, until `close()`. Call it before the resource
-   * is used. For an `inWorker()` resource, pass a fake or the worker module's default export.
+   * Replaces a resource's factory, for every tab and key, until `close()`. Call it before the
+   * resource is used. For an `inWorker()` resource, pass a fake or the worker module's default
+   * export.
    *
    * @throws TypeError if `resource` does not come from `shared()`, or `factory` is not a function.
    */
@@ -17,8 +20,8 @@ export interface FakeTabs {
     factory: NoInfer<SharedFactory<Api, Value, Event>>,
   ) => void;
   /**
-   * Delivers the messages in transit, closes every tab and room, removes the stubs and resets every resource
-   * to `initial`. Calls that are still running reject.
+   * Delivers the messages in transit, closes every tab and room, removes the stubs and resets every
+   * resource to `initial`. Calls that are still running reject.
    */
   readonly close: () => Promise<void>;
 }

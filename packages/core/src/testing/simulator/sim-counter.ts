@@ -27,7 +27,9 @@ export class SimCounter {
     if (this.#writes.length === 1) this.#startWrite();
   }
 
-  /** The duration is chosen only now, or queued writes would stay slow after the disk has recovered. */
+  /**
+   * The duration is chosen only now, or queued writes would stay slow after the disk has recovered.
+   */
   #startWrite(): void {
     const takesMs = between(this.#random, this.failure === 'slow' ? SLOW_MS : WRITE_MS);
     this.#scheduler.schedule(this.#scheduler.now + takesMs, () => {

@@ -47,7 +47,10 @@ export interface SimSettings extends SimNodeOptions {
    * @defaultValue true
    */
   readonly jitter?: boolean;
-  /** `messages`: the trace also has a line for each message that arrives. @defaultValue `'events'` */
+  /**
+   * `messages`: the trace also has a line for each message that arrives.
+   * @defaultValue `'events'`
+   */
   readonly trace?: 'events' | 'messages';
   /** A command that reproduces the run, shown in errors. By default they show only the seed. */
   readonly replay?: string;

@@ -21,7 +21,10 @@ export interface SimDisk {
   later(callback: () => void): void;
 }
 
-/** A node's or a browser's durable store. It survives crashes, and writes in progress still complete. */
+/**
+ * A node's or a browser's durable store. It survives crashes, and writes in progress still
+ * complete.
+ */
 export class SimStore {
   readonly #disk: SimDisk;
   readonly #records = new Map<string, Uint8Array>();

@@ -20,8 +20,8 @@ export interface BroadcastChannelOptions {
   /**
    * Links only to nodes in the private room with this secret. A node needs it only if none of its
    * other transports has the secret, as in a worker that joins its page's WebRTC room. It is no
-   * defense against other scripts of the origin. The tabs of a `joinRoom()` with a `user` link only to
-   * each other, so add a `broadcastChannel()` for such a worker in `wrapTransport`.
+   * defense against other scripts of the origin. The tabs of a `joinRoom()` with a `user` link only
+   * to each other, so add a `broadcastChannel()` for such a worker in `wrapTransport`.
    */
   readonly secret?: string;
   /**

@@ -51,7 +51,8 @@ export class Handshake {
     const other = readGreeting(data);
     if (!other) return [CLOSE.malformed, 'no greeting'];
     if (!other.nonce !== !this.#own.nonce) return UNAUTHENTICATED;
-    // With a secret, a distinct refusal would let an unauthenticated client test guesses at the name.
+    // With a secret, a distinct refusal would let an unauthenticated client test guesses at the
+    // name.
     if (!this.#secret && other.cluster !== this.#own.cluster)
       return [CLOSE.otherCluster, 'another cluster'];
     // The URL may point back to this node.

@@ -49,7 +49,9 @@ export class Caller {
     });
   }
 
-  /** Alternates between bursts, steady traffic and silences long enough for a leader to go quiet. */
+  /**
+   * Alternates between bursts, steady traffic and silences long enough for a leader to go quiet.
+   */
   async run(): Promise<void> {
     const { rng } = this.member;
     while (this.member.isActive && !this.isClosed) {

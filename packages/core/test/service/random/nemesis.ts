@@ -1,7 +1,9 @@
 import type { World } from './member.ts';
 import { hasOnlyOutages, injects, Rng } from './plan.ts';
 
-/** Injects the faults of a schedule, like Jepsen's nemesis. Faults overlap, and each ends by itself. */
+/**
+ * Injects the faults of a schedule, like Jepsen's nemesis. Faults overlap, and each ends by itself.
+ */
 export class Nemesis {
   readonly #world: World;
   readonly #rng: Rng;

@@ -18,7 +18,9 @@ export class Cause {
   readonly broken = new Set<string>();
   readonly attempts: { readonly id: string; readonly at: number }[] = [];
 
-  /** Records an attempt, and returns whether it fails. It does so even if the cause ends meanwhile. */
+  /**
+   * Records an attempt, and returns whether it fails. It does so even if the cause ends meanwhile.
+   */
   strikes(id: string, at: number): boolean {
     this.attempts.push({ id, at });
     return this.broken.has(id);

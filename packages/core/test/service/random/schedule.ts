@@ -16,7 +16,8 @@ const PROBE_MS = 5000;
 /**
  * Runs a random workload under random faults, lets the cluster recover and checks the result.
  *
- * @param retry - The methods that callers retry. Including `once` plants a bug for the checks to find.
+ * @param retry - The methods that callers retry. Including `once` plants a bug for the checks to
+ * find.
  */
 export async function runSchedule(
   plan: Plan,

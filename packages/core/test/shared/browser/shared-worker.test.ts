@@ -24,7 +24,9 @@ const recipe = (file: string) => readSnippet('docs/guide/shared-worker.md', `// 
 const CHAT = recipe('chat.ts');
 const withOptions = (options: string) => CHAT.replace('keyed: true', `keyed: true, ${options}`);
 
-/** Reports each run of the factory, which is one per term, and lets a test run code in the worker. */
+/**
+ * Reports each run of the factory, which is one per term, and lets a test run code in the worker.
+ */
 const PROBE = `
   const role = globalThis.document ? 'tab' : 'worker';
   const report = () => fetch('/term?' + role);
@@ -95,7 +97,9 @@ async function bundle(contents: string, { chat = CHAT, prelude = '' }: Variant =
   return outputFiles[0]?.text;
 }
 
-/** Serves the guide's recipe and an echo server on a new origin. A `worker` of `null` is missing. */
+/**
+ * Serves the guide's recipe and an echo server on a new origin. A `worker` of `null` is missing.
+ */
 async function serve({ page, worker }: { page?: Variant; worker?: Variant | null }) {
   const scripts: Record<string, string | undefined> = {
     '/main.js': await bundle(MAIN, page),

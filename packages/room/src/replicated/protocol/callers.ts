@@ -1,8 +1,9 @@
-// The caller table: which calls a history contains, and the outcomes that their callers have yet to see.
+// The caller table: which calls a history contains, and the outcomes that their callers have yet to
+// see.
 //
 // Every page load is a new caller, and a device that returns after weeks needs to know about all of
-// them. So the table has two parts. Recent callers have records, which a step updates. The others are
-// *retired* in groups that never change again, and that take about 24 bytes per caller.
+// them. So the table has two parts. Recent callers have records, which a step updates. The others
+// are *retired* in groups that never change again, and that take about 24 bytes per caller.
 import { sizeOf } from '../value/json.ts';
 import type {
   CallerRecord,
@@ -27,7 +28,9 @@ export function findCaller(table: CallerTable, instance: string): CallerRecord |
   return group && restore(group, indexOf(group).get(instance) as RetiredCaller);
 }
 
-/** The records of all callers, except those that were retired with an index up to `skippedIndex`. */
+/**
+ * The records of all callers, except those that were retired with an index up to `skippedIndex`.
+ */
 export function listCallers(table: CallerTable, skippedIndex: number): CallerRecord[] {
   const groups = table.retired.filter(({ index }) => index > skippedIndex);
   const retired = groups.flatMap((group) => group.callers.map((each) => restore(group, each)));
@@ -36,8 +39,9 @@ export function listCallers(table: CallerTable, skippedIndex: number): CallerRec
 }
 
 /**
- * The id of a caller's last call in this history, or `null` if the table may have forgotten it. A call
- * of a forgotten caller is never replayed, because losing it is better than running it twice (R8).
+ * The id of a caller's last call in this history, or `null` if the table may have forgotten it. A
+ * call of a forgotten caller is never replayed, because losing it is better than running it twice
+ * (R8).
  *
  * @param time - The earliest time at which the call in question can have run.
  */

@@ -49,13 +49,18 @@ export interface Environment {
   save(copy: NewCopy, onSaved?: () => void): void;
   /** Tells the application what a merge has changed. */
   rollBack(rollback: Rollback): void;
-  /** Whether a member may speak for any user. Only a room with a server has members that may not (D27, D28). */
+  /**
+   * Whether a member may speak for any user. Only a room with a server has members that may not
+   * (D27, D28).
+   */
   trusts(instance: string): boolean;
   /** Whether a member is the room's server. */
   isServer(instance: string): boolean;
   /** Whether a member is known to have left or crashed. */
   hasDeparted(instance: string): boolean;
-  /** Also finds a member that left while its message was queued, as an unloading page does (R38f). */
+  /**
+   * Also finds a member that left while its message was queued, as an unloading page does (R38f).
+   */
   findSender(instance: string): Member | undefined;
   /** Whether messages to a member are relayed only because its link has yet to open. */
   isConnecting(instance: string): boolean;
@@ -63,13 +68,17 @@ export interface Environment {
 }
 
 export type NewCopy = Omit<Saved, 'skewMs'> & {
-  /** Whether it has the calls of all the copies that this page has inherited, so that it can replace them. */
+  /**
+   * Whether it has the calls of all the copies that this page has inherited, so that it can replace
+   * them.
+   */
   readonly isComplete: boolean;
 };
 
 /**
  * A large message on its way, in parts that are repaired as needed (R33). Until it ends, another
- * message of its type to the same member is lost. Only the recipient's reply proves that it has arrived.
+ * message of its type to the same member is lost. Only the recipient's reply proves that it has
+ * arrived.
  */
 export interface Transfer {
   cancel(): void;

@@ -11,7 +11,9 @@ import type { Caller } from './snapshot.ts';
 export const instancePrefixOf = (user: string): string =>
   shortHash(JSON.stringify(user)) + SEPARATOR;
 
-/** The prefix that names an instance's user. Empty for a server, and for a page without a `user`. */
+/**
+ * The prefix that names an instance's user. Empty for a server, and for a page without a `user`.
+ */
 export const prefixIn = (instance: string): string =>
   instance.slice(0, instance.indexOf(SEPARATOR) + 1);
 
@@ -19,8 +21,9 @@ export const belongsTo = (instance: string, user: string): boolean =>
   hasPrefix(instance, instancePrefixOf(user));
 
 /**
- * Returns a test for the callers that are pages of `user`. The name alone is not enough: a replay with a
- * high id for someone else's instance would make all of that page's offline calls look like duplicates.
+ * Returns a test for the callers that are pages of `user`. The name alone is not enough: a replay
+ * with a high id for someone else's instance would make all of that page's offline calls look like
+ * duplicates.
  */
 export function isPageOf(user: string): (caller: Caller) => boolean {
   const prefix = instancePrefixOf(user);

@@ -7,8 +7,9 @@ import {
 } from '@doyen/core/internal';
 
 /**
- * Returns an id that the pages of one browser share, and that outlives them (R16). Outside browsers, a
- * node with a store is identified by its `id`, and any other node is a device of its own.
+ * Returns an id that the pages of one browser share, and that outlives them (R16). Outside
+ * browsers, a node with a store is identified by its `id`, and any other node is a device of its
+ * own.
  */
 export async function identifyDevice({
   engine,

@@ -36,8 +36,8 @@ export class HangDetector {
   }
 
   /**
-   * Starts `probe` each time the hang has doubled in length. An operation on a lost connection may never
-   * settle, although a new one would.
+   * Starts `probe` each time the hang has doubled in length. An operation on a lost connection may
+   * never settle, although a new one would.
    */
   probeIfDue(probe: () => Promise<unknown>): void {
     const now = this.#clock.now();

@@ -84,8 +84,8 @@ class Registry implements Feature {
   }
 
   /**
-   * Actions keep running under an outdated leader, because another member stands in (R17). So if a new
-   * release breaks a service or a job, leadership may return to the old code, where both work.
+   * Actions keep running under an outdated leader, because another member stands in (R17). So if a
+   * new release breaks a service or a job, leadership may return to the old code, where both work.
    */
   veto(member: Member, reason: HandoverReason): string | undefined {
     if (OUTAGES.includes(reason)) return undefined;

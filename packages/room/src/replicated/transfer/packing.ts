@@ -1,5 +1,5 @@
-// Replaces long runs of bytes that the recipient already has with references, as rsync does. A large
-// input would otherwise travel twice more in its step: in the value, and in the log.
+// Replaces long runs of bytes that the recipient already has with references, as rsync does. A
+// large input would otherwise travel twice more in its step: in the value, and in the log.
 //
 // The result is a sequence of instructions. Each has four 32-bit integers and some literal bytes:
 // the number of those bytes, and then the source, offset and length of a run to copy after them.
@@ -58,7 +58,9 @@ interface Run {
   readonly length: number;
 }
 
-/** Looks for the longest run that contains the block at `at`, and begins no earlier than `floor`. */
+/**
+ * Looks for the longest run that contains the block at `at`, and begins no earlier than `floor`.
+ */
 function findRun(message: Uint8Array, at: number, floor: number, sources: readonly Uint8Array[]) {
   const hash = mapKeyOf(hashBlock(message, at));
   let best: Run | undefined;

@@ -43,7 +43,10 @@ export interface PeerListener {
   sendFrame(header: Header, bytes?: Uint8Array): void;
   /** @param incoming - `null` for an upload. */
   onProgress(incoming: TransferKind | null): void;
-  /** The downloads from every member. They share one limit, or a few visitors could fill a server's memory. */
+  /**
+   * The downloads from every member. They share one limit, or a few visitors could fill a server's
+   * memory.
+   */
   allDownloads(): Download[];
 }
 
@@ -51,7 +54,9 @@ export interface Download {
   readonly id: number;
   readonly total: number;
   received: number;
-  /** Empty once the download is complete. It is remembered in case the last acknowledgment is lost. */
+  /**
+   * Empty once the download is complete. It is remembered in case the last acknowledgment is lost.
+   */
   parts: Uint8Array[];
   movedAt: number;
 }
@@ -85,7 +90,10 @@ export class TransferPeer {
     return this.#outgoing.has(kind);
   }
 
-  /** If a message of this kind is under way, the new one is lost, and its sender waits for the old one. */
+  /**
+   * If a message of this kind is under way, the new one is lost, and its sender waits for the old
+   * one.
+   */
   send(kind: TransferKind, message: LargeMessage, onEnd?: () => void): Transfer {
     const outgoing: Outgoing = this.#outgoing.get(kind) ?? {
       ...message,
@@ -99,7 +107,9 @@ export class TransferPeer {
     return { cancel: () => void (this.#outgoing.get(kind) === outgoing && this.#end(kind)) };
   }
 
-  /** Abandons all messages, or those of ballots before `ballot`, which their recipient would ignore. */
+  /**
+   * Abandons all messages, or those of ballots before `ballot`, which their recipient would ignore.
+   */
   cancel(ballot?: Ballot): void {
     for (const [kind, each] of this.#outgoing)
       if (ballot === undefined || compareBallots(each.ballot, ballot) < 0) this.#end(kind);

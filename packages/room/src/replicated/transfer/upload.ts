@@ -5,8 +5,9 @@ import { type Acknowledgment, MIN_PART_BYTES, type Part } from './frames.ts';
 /**
  * Sends one large message in parts, with cumulative acknowledgments (go-back-N).
  *
- * As in BBR, the window is twice what the path has just delivered in a round trip. That fills a fast
- * link, and keeps the queue of a slow one short enough for heartbeats and small messages to pass.
+ * As in BBR, the window is twice what the path has just delivered in a round trip. That fills a
+ * fast link, and keeps the queue of a slow one short enough for heartbeats and small messages to
+ * pass.
  */
 export class Upload {
   /** When the recipient last reported progress. */
@@ -61,7 +62,8 @@ export class Upload {
   poll(send: (part: Part, bytes?: Uint8Array) => void): void {
     const size = Math.max(MIN_PART_BYTES, Math.min(this.window >> 2, LARGEST_PART_BYTES));
     const next = () => ({ ...this.#header, round: this.#round, offset: this.#sent });
-    // The answer to an empty part reveals a loss. If the link is only slow, no copy adds to the delay.
+    // The answer to an empty part reveals a loss. If the link is only slow, no copy adds to the
+    // delay.
     if (this.#probe.attempt()) send(next());
     while (this.#sent < this.#bytes.length) {
       const end = Math.min(this.#sent + size, this.#bytes.length);
@@ -78,7 +80,8 @@ export class Upload {
     const count = this.#inFlight.findLastIndex(({ end }) => end <= received) + 1;
     const part = this.#inFlight.splice(0, count).at(-1);
     if (part) {
-      // Counting from the part's departure, because acknowledgments that were held up arrive in a burst.
+      // Counting from the part's departure, because acknowledgments that were held up arrive in a
+      // burst.
       const share = ((this.#roundTripMs ?? 0) + JITTER_MS) / Math.max(now - part.sentAt, JITTER_MS);
       this.#samples = [...this.#samples.slice(1 - SAMPLES), share * (received - part.receivedThen)];
       const delivered = Math.max(...this.#samples, MIN_PART_BYTES);

@@ -14,8 +14,9 @@ type Match = readonly [oldIndex: number, newIndex: number];
 /** Aligns two arrays on the items that they share by identity, and returns what lies in between. */
 export function findGaps(before: readonly unknown[], after: readonly unknown[]): Gap[] {
   const { start, oldEnd, newEnd } = findChangedRange(before, after);
-  // An item that only one side has cannot match. Leaving those out makes any number of added, removed
-  // and edited items free, so that only moves and repeated values count toward `MAX_EDIT_DISTANCE`.
+  // An item that only one side has cannot match. Leaving those out makes any number of added,
+  // removed and edited items free, so that only moves and repeated values count toward
+  // `MAX_EDIT_DISTANCE`.
   const oldIndexes = indexesOfShared(before, start, oldEnd, setOf(after, start, newEnd));
   const newIndexes = indexesOfShared(after, start, newEnd, setOf(before, start, oldEnd));
   const matches = findCommonSubsequence(

@@ -28,7 +28,9 @@ export function saveBuiltIns(): () => boolean {
   };
 }
 
-/** Relies only on `Reflect` and `Map`, because the methods of `Object` and `Array` may be broken. */
+/**
+ * Relies only on `Reflect` and `Map`, because the methods of `Object` and `Array` may be broken.
+ */
 function restore(object: object, { prototype, properties }: Original): boolean {
   let hasChanged = Reflect.getPrototypeOf(object) !== prototype;
   if (hasChanged) Reflect.setPrototypeOf(object, prototype);

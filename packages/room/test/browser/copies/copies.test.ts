@@ -91,7 +91,8 @@ describe.runIf(process.platform === 'linux')('saved copies', { timeout: 120_000 
       await join(tab, { cluster, secret: one });
       await add(tab, 'one');
       expect(await reload(tab, { cluster })).toEqual([]);
-      // A page that ends in the middle of its first write can leave an empty database that is not listed.
+      // A page that ends in the middle of its first write can leave an empty database that is not
+      // listed.
       await tab.evaluate(() => page.fail());
       expect(await reload(tab, { cluster, secret: two })).toEqual([]);
       await add(tab, 'two');

@@ -22,7 +22,10 @@ beforeAll(async () => {
 const add = (tab: Page, item: string) => tab.evaluate((given) => page.add(given), item);
 const valueIn = (tab: Page) => tab.evaluate(() => page.value());
 
-/** Returns a function that opens tabs in a new room, all on one new computer unless it names a device. */
+/**
+ * Returns a function that opens tabs in a new room, all on one new computer unless it names a
+ * device.
+ */
 function createRoom(options: Visit) {
   const cluster = crypto.randomUUID();
   return async (visit: Visit, device = 'computer'): Promise<Page> => {

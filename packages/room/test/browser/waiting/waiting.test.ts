@@ -34,7 +34,8 @@ it.each<[string, (tab: Page) => Promise<unknown>]>([
   const guest = await browser.open(undefined, cluster);
   await join(guest);
   await guest.evaluate(() => page.add('bread'));
-  // A page that has reloaded since the host hung has sent it nothing, so only its copy has the click.
+  // A page that has reloaded since the host hung has sent it nothing, so only its copy has the
+  // click.
   const release = await hang(host);
   await browser.load(guest);
   await join(guest);
@@ -64,7 +65,8 @@ it.each<['guest' | 'host', string, (tab: Page) => Promise<unknown>]>([
   await guest.evaluate(() => page.add('bread'));
   const listOn = (tab: Page) => () => tab.evaluate(() => page.value());
   await expect.poll(listOn(host), EVENTUALLY).toEqual(['bread']);
-  // The guest may have started alone. This call ends only after the merge, so the room is then idle.
+  // The guest may have started alone. This call ends only after the merge, so the room is then
+  // idle.
   await guest.evaluate(() => page.add('milk'));
   await leaving.evaluate(() => page.callOnUnload());
   await end(leaving);

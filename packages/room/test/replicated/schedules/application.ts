@@ -269,7 +269,8 @@ function openLog(world: World, node: SimNode, version: number) {
       },
       read: ({ log }, _id: string): Receipt => ({ index: log.length }),
       fail(draft, id: string, call: ActionContext): Receipt {
-        // A call that was saved while it waited has first run in a preview, whose outcome its caller never got.
+        // A call that was saved while it waited has first run in a preview, whose outcome its
+        // caller never got.
         const run = `${id} ${call.firstRunAt}`;
         if (call.isPreview && !call.isReplay) history.previews.add(run);
         history.check(!call.isReplay || history.previews.has(run), 'failure-replayed', id);

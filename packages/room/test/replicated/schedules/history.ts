@@ -103,7 +103,9 @@ export class Observer {
   log: Log = [];
   /** For each unsettled call, the length of the agreed log when it was made. */
   readonly pending = new Map<string, number>();
-  /** The calls that this page has shown for a second, and whose outcome it has not learned (R38). */
+  /**
+   * The calls that this page has shown for a second, and whose outcome it has not learned (R38).
+   */
   readonly shown = new Set<string>();
   readonly #history: History;
   /** Whether each call that has settled with its action's outcome had succeeded. */
@@ -230,7 +232,9 @@ export class Observer {
     this.shown.clear();
   }
 
-  /** Every acknowledged call has the outcome that its author knows, or else the author was warned. */
+  /**
+   * Every acknowledged call has the outcome that its author knows, or else the author was warned.
+   */
   checkOutcomes(final: Log, isOpen: boolean): void {
     const history = this.#history;
     this.#checkFinality(final);

@@ -55,7 +55,10 @@ export async function deadSockets(world: World): Promise<void> {
   }
 }
 
-/** A page loses its connection and ends while its calls wait. The others carry on before its device returns. */
+/**
+ * A page loses its connection and ends while its calls wait. The others carry on before its device
+ * returns.
+ */
 export async function endsWhileWaiting(world: World): Promise<void> {
   const { sim } = world;
   for (let count = 0; count < 4; count++) {
@@ -94,7 +97,8 @@ export const oneAtATime = (faults: readonly Fault[]) => async (world: World) => 
     await startStep(world);
     const fault = world.pick(possible);
     FAULTS[fault](world);
-    // After a longer gap, the minority would fork (R11), which the profiles of `busyMinority` cover.
+    // After a longer gap, the minority would fork (R11), which the profiles of `busyMinority`
+    // cover.
     await world.run(3000, fault === 'isolate' ? 3500 : 14_000);
     net.heal();
     FAULTS.wake(world);
@@ -102,7 +106,10 @@ export const oneAtATime = (faults: readonly Fault[]) => async (world: World) => 
   }
 };
 
-/** A minority is cut off, makes more calls than the rest, and returns with a higher epoch or tiebreaker. */
+/**
+ * A minority is cut off, makes more calls than the rest, and returns with a higher epoch or
+ * tiebreaker.
+ */
 export const busyMinority =
   ({ flaps = 0, isMajorityLeaderless = false }) =>
   async (world: World) => {
@@ -134,7 +141,8 @@ export const busyMinority =
       sim.net.join(loner, world.pick(majority));
       await world.run(500, 2500);
       sim.net.partition([minority]);
-      // After a longer gap, the minority would fork again, and could rightly win with its replays (R11).
+      // After a longer gap, the minority would fork again, and could rightly win with its replays
+      // (R11).
       await world.run(1000, 3000);
     }
     for (const id of majority) {
@@ -143,7 +151,10 @@ export const busyMinority =
     }
   };
 
-/** A leader is cut off with a step in flight, which has as many calls as the majority goes on to commit. */
+/**
+ * A leader is cut off with a step in flight, which has as many calls as the majority goes on to
+ * commit.
+ */
 export async function uncommittedStep(world: World): Promise<void> {
   const { sim, leader = 'n1' } = world;
   sim.net.partition([[leader]]);
@@ -219,7 +230,9 @@ export async function frozenTab(world: World): Promise<void> {
   for (const id of tabs) sim.crash(id);
 }
 
-/** A newcomer is the last holder of a fork that loses, and has to replay what it has never seen run. */
+/**
+ * A newcomer is the last holder of a fork that loses, and has to replay what it has never seen run.
+ */
 export async function lastHolder(world: World): Promise<void> {
   const { sim } = world;
   sim.net.partition([['n1']]);
@@ -297,7 +310,10 @@ export async function shrinkingVoters(world: World): Promise<void> {
   }
 }
 
-/** A member's first call is lost and its second is not. It then hears nothing while the others keep calling. */
+/**
+ * A member's first call is lost and its second is not. It then hears nothing while the others keep
+ * calling.
+ */
 export async function unluckyCaller(world: World): Promise<void> {
   const { leader = 'n1' } = world;
   const unlucky = world.pick(allBut(world, [leader]));
@@ -327,7 +343,10 @@ export async function unansweredNewcomer(world: World): Promise<void> {
   for (const { leadership } of holders) leadership.setCandidacy(true);
 }
 
-/** A device works offline while the server confirms another's call. They meet while the server is down. */
+/**
+ * A device works offline while the server confirms another's call. They meet while the server is
+ * down.
+ */
 export async function meetingInOutage(world: World): Promise<void> {
   const { sim } = world;
   sim.net.partition([['n1']]);

@@ -1,5 +1,5 @@
-// Three people use a list for a week. Nobody is ever offline, but they come and go at different times,
-// so the room keeps forking. The checker compares the final list with what they meant.
+// Three people use a list for a week. Nobody is ever offline, but they come and go at different
+// times, so the room keeps forking. The checker compares the final list with what they meant.
 
 import { type Simulation, simulate } from '@doyen/core/testing';
 import { between, seededRandom } from '../../../../core/src/testing/simulator/sim-random.ts';
@@ -146,7 +146,9 @@ class Week {
   }
 }
 
-/** The search starts at one of a few slots, so that people who are apart sometimes choose the same. */
+/**
+ * The search starts at one of a few slots, so that people who are apart sometimes choose the same.
+ */
 function findFreeSlot(items: readonly Item[], callCount: number): number {
   const slots = Array.from({ length: SLOTS }, (_, at) => (4 * callCount + at) % SLOTS);
   const slot = slots.find((each) => items.every(({ id }) => id !== each));

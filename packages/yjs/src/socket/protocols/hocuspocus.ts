@@ -34,8 +34,8 @@ export const HOCUSPOCUS: Protocol = {
 };
 
 /**
- * Passes each frame of the server to the client that holds its address. It never relays between clients,
- * because a tab that the server has refused could then edit through another.
+ * Passes each frame of the server to the client that holds its address. It never relays between
+ * clients, because a tab that the server has refused could then edit through another.
  */
 class AddressRouter implements Router {
   readonly #connection: RoutedConnection;
@@ -55,7 +55,8 @@ class AddressRouter implements Router {
     const connection = this.#connection;
     if (!head) return connection.write(frame);
     const { address, type } = head;
-    // The server also routes `name\0session` to a provider of `name` that has no `sessionAwareness`.
+    // The server also routes `name\0session` to a provider of `name` that has no
+    // `sessionAwareness`.
     const holder = this.#holders.get(address) ?? this.#holders.get(address.split('\0')[0] ?? '');
     if (holder && holder !== client)
       return client.evict({ type: 'unshare', reason: 'address-in-use' });

@@ -72,7 +72,10 @@ export class Writer {
   }
 }
 
-/** One user's tabs, and a colleague in another browser who has every document open on a plain socket. */
+/**
+ * One user's tabs, and a colleague in another browser who has every document open on a plain
+ * socket.
+ */
 export class Office {
   readonly server: SyncServer;
   readonly #chromium: Chromium;
@@ -97,7 +100,10 @@ export class Office {
     return tab;
   }
 
-  /** Opens a tab that never replaces a blocked leader, because it waits for the locks that it would steal. */
+  /**
+   * Opens a tab that never replaces a blocked leader, because it waits for the locks that it would
+   * steal.
+   */
   async newPatientTab(): Promise<Tab> {
     const tab = await this.newTab();
     await tab.evaluate(() => {
@@ -110,7 +116,10 @@ export class Office {
     return tab;
   }
 
-  /** Opens a document without waiting for it. With Hocuspocus 3, two tabs share only if their documents differ. */
+  /**
+   * Opens a document without waiting for it. With Hocuspocus 3, two tabs share only if their
+   * documents differ.
+   */
   async begin(name: string, { tab, ...options }: Partial<Entry> & { tab?: Tab } = {}) {
     const room = this.server.kind === 'hocuspocus-3' ? name : 'doc';
     const entry = { ...this.#common, url: this.server.url, room, name, ...options };
@@ -145,7 +154,9 @@ export class Office {
     this.#writers.add(writer);
   }
 
-  /** Waits until every writer has every edit of its document once, and then each live cursor once. */
+  /**
+   * Waits until every writer has every edit of its document once, and then each live cursor once.
+   */
   async settle({ mayLinger = '' } = {}): Promise<void> {
     for (const writer of this.#writers)
       await writer.until({ letters: writer.letters, isSaved: true });

@@ -1,6 +1,9 @@
 import type { Call } from './call.ts';
 
-/** Fails calls when their `signal` aborts. One listener per signal avoids Node's listener leak warning. */
+/**
+ * Fails calls when their `signal` aborts. One listener per signal avoids Node's listener leak
+ * warning.
+ */
 export class AbortWatcher {
   readonly #watches = new Map<AbortSignal, { calls: Set<Call>; onAbort: () => void }>();
 

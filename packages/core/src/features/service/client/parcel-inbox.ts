@@ -4,7 +4,9 @@ import { isParcel } from '../protocol/parcel.ts';
 import { isTicket, type Payload } from '../protocol/payload.ts';
 import type { Session } from '../protocol/session.ts';
 
-/** The parcels of one attempt that are waiting for their tickets. They are freed with the attempt. */
+/**
+ * The parcels of one attempt that are waiting for their tickets. They are freed with the attempt.
+ */
 export class Parcels {
   readonly values = new Map<number, unknown>();
   lastId = 0;
@@ -25,9 +27,9 @@ interface Hold {
 /**
  * Replaces the tickets in replies with their parcels (H12).
  *
- * The two take different routes, so either can arrive first. A reply that is early holds up the rest
- * of its session. Otherwise a small result would overtake a large one, and a `closed` status would
- * make the caller resend a call that has already run.
+ * The two take different routes, so either can arrive first. A reply that is early holds up the
+ * rest of its session. Otherwise a small result would overtake a large one, and a `closed` status
+ * would make the caller resend a call that has already run.
  */
 export class ParcelInbox {
   readonly #clock: Clock;
@@ -40,7 +42,9 @@ export class ParcelInbox {
     this.#owner = owner;
   }
 
-  /** Returns a listener for this node's parcel channel. Until then, no ticket is worth waiting for. */
+  /**
+   * Returns a listener for this node's parcel channel. Until then, no ticket is worth waiting for.
+   */
   open(): (data: unknown) => void {
     this.#isOpen = true;
     return (data) => this.#onParcel(data);
@@ -56,7 +60,9 @@ export class ParcelInbox {
     }
   }
 
-  /** The leader is gone, and its parcels may have gone with it. Their calls count as interrupted. */
+  /**
+   * The leader is gone, and its parcels may have gone with it. Their calls count as interrupted.
+   */
   onClose(session: Session): void {
     const hold = this.#holds.get(session);
     if (!hold) return;

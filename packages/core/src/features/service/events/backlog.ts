@@ -8,7 +8,10 @@ export class Backlog {
   readonly #onCaughtUp: () => void;
   #length = 0;
   #sizeBytes = 0;
-  /** How much of the largest item does not count. Otherwise one large value would cost the next event. */
+  /**
+   * How much of the largest item does not count. Otherwise one large value would cost the next
+   * event.
+   */
   #exemptBytes = 0;
   #isFull = false;
 

@@ -3,8 +3,9 @@ import type { Context } from '../context.ts';
 /**
  * Keeps a leader's own listeners waiting until its events have left for the other members.
  *
- * A listener can block the page. If it did so before the event and its cursor had left, no other tab
- * would get the event from this leader, and this one would get it again from its successor (H14b).
+ * A listener can block the page. If it did so before the event and its cursor had left, no other
+ * tab would get the event from this leader, and this one would get it again from its successor
+ * (H14b).
  */
 export class LocalDelivery {
   readonly #context: Context;

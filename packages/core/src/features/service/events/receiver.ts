@@ -14,7 +14,10 @@ export interface Listener {
 export class EventReceiver {
   readonly #context: Context;
   readonly #listener: Listener;
-  /** The latest event that was received or reported as missed. The epoch is 0 before any leader is heard. */
+  /**
+   * The latest event that was received or reported as missed. The epoch is 0 before any leader is
+   * heard.
+   */
   #position: Position = [0, 0];
   /** When the leader said that `#position` is the end of its term, if it has. */
   #endedAt: number | undefined;
@@ -36,8 +39,8 @@ export class EventReceiver {
   /** Where the previous term ended, or `null` if this node cannot be sure. */
   get finalPosition(): Position | null {
     if (this.#endedAt === undefined) return null;
-    // An end of a term that was read after a stall may be hours old. A tab that opened meanwhile never heard
-    // from this one, so it could have led without sending it anything.
+    // An end of a term that was read after a stall may be hours old. A tab that opened meanwhile
+    // never heard from this one, so it could have led without sending it anything.
     const { resumedAt = -Infinity } = this.#context.engine;
     return resumedAt < this.#endedAt - CATCH_UP_MS ? this.#position : null;
   }

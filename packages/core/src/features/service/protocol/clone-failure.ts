@@ -33,7 +33,10 @@ function findUncloneableLeaf(root: Part): Part | undefined {
   return undefined;
 }
 
-/** A proxy cannot be detected directly. It shows as a container that fails although its children clone. */
+/**
+ * A proxy cannot be detected directly. It shows as a container that fails although its children
+ * clone.
+ */
 function findProxy(root: Part): Part {
   const seen = new Set([root.value]);
   const queue = [root];

@@ -2,7 +2,9 @@ import { DoyenError } from '../../../base/error.ts';
 import { deserializeThrown, serializeThrown, type Thrown } from '../../../base/thrown.ts';
 import type { Payload, Payloads } from './payload.ts';
 
-/** Packs anything that a method can throw. Fields that cannot be sent are left out. Never throws. */
+/**
+ * Packs anything that a method can throw. Fields that cannot be sent are left out. Never throws.
+ */
 export function packError(payloads: Payloads, error: unknown, operation: string): Payload {
   const pack = (value: unknown) => payloads.pack(value, operation, 'thrown value');
   try {

@@ -35,7 +35,8 @@ export class Activation {
 
   recordDuration(name: string, ms: number): void {
     const remaining = this.#probation.get(name) ?? QUICK_RUNS;
-    // The slower a run, the longer the probation: a garbage collection is soon forgiven, a slow query is not.
+    // The slower a run, the longer the probation: a garbage collection is soon forgiven, a slow
+    // query is not.
     const penalty = ms > QUICK_MS ? Math.ceil(ms) + QUICK_RUNS : 0;
     this.#probation.set(name, Math.max(remaining - 1, penalty));
   }

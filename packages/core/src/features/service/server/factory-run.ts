@@ -24,7 +24,8 @@ export async function runFactory(
     fault('service-slow', message);
   }, slowMs);
   try {
-    // The result is examined even if the wait is over by then, because it may be a cleanup function.
+    // The result is examined even if the wait is over by then, because it may be a cleanup
+    // function.
     const result = Promise.resolve(factory(term)).then((value) => methodsOf(value, term.signal));
     return await abortable(result, term.signal);
   } finally {

@@ -3,8 +3,9 @@ import type { Origin } from '../protocol/messages.ts';
 import type { Session } from '../protocol/session.ts';
 
 /**
- * Recognizes values that were queued on another side of a partition, which sessions retransmit once it
- * heals (E20). Dropping a value is safe: a sender that still has it offers it again in the next sync.
+ * Recognizes values that were queued on another side of a partition, which sessions retransmit once
+ * it heals (E20). Dropping a value is safe: a sender that still has it offers it again in the next
+ * sync.
  */
 export class Side {
   readonly #context: Context;

@@ -8,14 +8,20 @@ export interface Snapshot {
   readonly payload: Payload;
 }
 
-/** One named state. Members also keep the states that they have not declared, in case they lead next. */
+/**
+ * One named state. Members also keep the states that they have not declared, in case they lead
+ * next.
+ */
 export interface Entry {
   readonly name: string;
   /** The newest value that a leader has published. */
   published: (Snapshot & { readonly version: Version }) | null;
   /** A value that this leader set while its term was unconfirmed. */
   held: Snapshot | null;
-  /** The value from before a lost merge. It stays readable until the winner's arrives, but is never sent. */
+  /**
+   * The value from before a lost merge. It stays readable until the winner's arrives, but is never
+   * sent.
+   */
   abandoned: Entry['published'];
   /** The term in which this node set the state without having seen an earlier value, or 0. */
   createdInEpoch: number;
@@ -71,7 +77,10 @@ export class StateTable {
     if (earlier) this.#held.delete(earlier);
   }
 
-  /** Calls `sendEvent` as soon as the term is confirmed, after the earlier values and before later ones. */
+  /**
+   * Calls `sendEvent` as soon as the term is confirmed, after the earlier values and before later
+   * ones.
+   */
   afterValues(sendEvent: () => void): void {
     this.#replaceable.clear();
     this.#hold(sendEvent);
@@ -110,7 +119,9 @@ export class StateTable {
     }
   }
 
-  /** Puts the abandoned values back, unless the winning side has values that they would mix with. */
+  /**
+   * Puts the abandoned values back, unless the winning side has values that they would mix with.
+   */
   restoreIfEmpty(): void {
     if (this.versions.length > 0) return;
     for (const entry of this.entries.values()) {

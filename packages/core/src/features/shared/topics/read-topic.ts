@@ -17,8 +17,9 @@ export interface TopicListener extends Listener {
 }
 
 /**
- * Passes a topic's stream to one listener. The stream starts again on each new connection, and there its
- * first item is a gap or an error, so nothing else has to notice a reconnect or a failover.
+ * Passes a topic's stream to one listener. The stream starts again on each new connection, and
+ * there its first item is a gap or an error, so nothing else has to notice a reconnect or a
+ * failover.
  *
  * @param node - This node's clock, and whether it is leaving.
  */

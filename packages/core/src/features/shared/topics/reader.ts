@@ -16,11 +16,14 @@ export interface Entry {
 export const entryOf = (item: TopicItem): Entry => ({ item, cost: costOf([item]) });
 
 /**
- * One listener's stream on the leader. An `eventStream()` ends when its reader falls behind, which would
- * unsubscribe a frozen tab's topic. This drops events instead, within the same bound as `emit()` (H15).
+ * One listener's stream on the leader. An `eventStream()` ends when its reader falls behind, which
+ * would unsubscribe a frozen tab's topic. This drops events instead, within the same bound as
+ * `emit()` (H15).
  */
 export class Reader implements AsyncIterableIterator<TopicItem[]> {
-  /** As in `eventStream()`, `return()` works during a pending `next()`, so it is safe to read ahead. */
+  /**
+   * As in `eventStream()`, `return()` works during a pending `next()`, so it is safe to read ahead.
+   */
   readonly isEventStream = true;
   readonly #backlog: Backlog;
   readonly #onClose: () => void;
@@ -41,7 +44,10 @@ export class Reader implements AsyncIterableIterator<TopicItem[]> {
     this.#wake?.();
   }
 
-  /** Returns several items at a time, because copying and sending each by itself makes a burst three times slower. */
+  /**
+   * Returns several items at a time, because copying and sending each by itself makes a burst three
+   * times slower.
+   */
   async next(): Promise<IteratorResult<TopicItem[]>> {
     if (this.#queue.length === 0 && !this.#isClosed) {
       await new Promise<void>((resolve) => {

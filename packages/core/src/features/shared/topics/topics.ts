@@ -4,7 +4,9 @@ import type { SharedContext, TopicHandler } from '../types.ts';
 import type { Reader } from './reader.ts';
 import { Topic, type TopicHost } from './topic.ts';
 
-/** The method that streams a topic. No application can have it, because names with `_` are hidden. */
+/**
+ * The method that streams a topic. No application can have it, because names with `_` are hidden.
+ */
 export const TOPIC_METHOD = '_listen';
 
 /** The topics that a page or a worker serves while it leads. */

@@ -1,9 +1,10 @@
 /**
- * Makes this worker's writes to OPFS and Cache Storage wait for `untilAlone()`, and refuses them once
- * `signal` has aborted (H9a).
+ * Makes this worker's writes to OPFS and Cache Storage wait for `untilAlone()`, and refuses them
+ * once `signal` has aborted (H9a).
  *
- * Early writes to a locked file are retried, because Chromium can release a terminated worker's Web Lock
- * before its files. The next factory would otherwise throw, and every waiting call would reject.
+ * Early writes to a locked file are retried, because Chromium can release a terminated worker's Web
+ * Lock before its files. The next factory would otherwise throw, and every waiting call would
+ * reject.
  */
 export function guardFiles(signal: AbortSignal, untilAlone: () => Promise<unknown>): void {
   let retryUntil: number | undefined;
@@ -33,7 +34,10 @@ export function guardFiles(signal: AbortSignal, untilAlone: () => Promise<unknow
   }
 }
 
-/** Firefox keeps an exited worker's files locked while its page hangs, so they are closed explicitly. */
+/**
+ * Firefox keeps an exited worker's files locked while its page hangs, so they are closed
+ * explicitly.
+ */
 function closeFilesOnAbort(signal: AbortSignal): void {
   type Handle = { close(): void };
   const handles = new Set<WeakRef<Handle>>();

@@ -8,8 +8,8 @@ export interface DatabaseOwner {
 }
 
 /**
- * Reports this worker's use of IndexedDB, and lets a transaction commit only while the worker is known
- * to have no successor (H9b). Nothing commits once `signal` has aborted.
+ * Reports this worker's use of IndexedDB, and lets a transaction commit only while the worker is
+ * known to have no successor (H9b). Nothing commits once `signal` has aborted.
  */
 export function guardIndexedDb(signal: AbortSignal, owner: DatabaseOwner): void {
   if (!globalThis.IDBFactory) return;
@@ -37,8 +37,8 @@ export function guardIndexedDb(signal: AbortSignal, owner: DatabaseOwner): void 
 }
 
 /**
- * A transaction commits as soon as it runs out of requests, so this keeps one pending. A successor that
- * starts in the meantime is safe, because IndexedDB runs its transactions after this one.
+ * A transaction commits as soon as it runs out of requests, so this keeps one pending. A successor
+ * that starts in the meantime is safe, because IndexedDB runs its transactions after this one.
  */
 function holdOpen(transaction: IDBTransaction, until: Promise<void>, signal: AbortSignal): void {
   const store = transaction.objectStore(transaction.objectStoreNames[0] as string);

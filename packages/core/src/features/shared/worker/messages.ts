@@ -57,7 +57,9 @@ export type PageMessage =
 /** Answers `call` or `next`. */
 export type ReplyMessage = { id: number } & (
   | { type: 'result'; payload: Payload }
-  /** Answers `next`. An empty list ends the stream. Only an `eventStream()` has several items ready. */
+  /**
+   * Answers `next`. An empty list ends the stream. Only an `eventStream()` has several items ready.
+   */
   | { type: 'items'; payloads: Payload[] }
   | { type: 'streaming'; isEventStream: boolean }
   | { type: 'error'; error: PostedError }
@@ -71,7 +73,9 @@ export type WorkerMessage =
   | { type: 'opened'; hasCleanup: boolean }
   /** The cleanup has settled. */
   | { type: 'closed' }
-  /** A method has returned a promise while other calls are running, so it is not blocking right now. */
+  /**
+   * A method has returned a promise while other calls are running, so it is not blocking right now.
+   */
   | { type: 'returned'; id: number }
   /** The worker is waiting for a previous one that may still write to storage, or no longer is. */
   | { type: 'blocked' | 'unblocked' }
@@ -88,13 +92,18 @@ export type WorkerMessage =
   | { type: 'resumed' }
   /** Events were dropped because the page had fallen behind. */
   | { type: 'gap' }
-  /** Asks the page to confirm that it has read the values and events so far, which cost this much. */
+  /**
+   * Asks the page to confirm that it has read the values and events so far, which cost this much.
+   */
   | { type: 'flush'; cost: number }
   | { type: 'fail'; error: PostedError; retry: boolean }
   /** The factory threw. */
   | { type: 'threw'; error: PostedError };
 
-/** Keeps these messages apart from others that the application or a library exchanges with the worker. */
+/**
+ * Keeps these messages apart from others that the application or a library exchanges with the
+ * worker.
+ */
 export interface Envelope<Message> {
   doyen?: Message;
 }

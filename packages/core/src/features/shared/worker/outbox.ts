@@ -6,10 +6,16 @@ import {
   sizeOfPayload,
 } from '../../service/delegate.ts';
 
-/** Counting per call would reuse ids when a stream resumes in this worker, and a late parcel would match. */
+/**
+ * Counting per call would reuse ids when a stream resumes in this worker, and a late parcel would
+ * match.
+ */
 let lastParcelId = 0;
 
-/** Turns one call's result or items into payloads, and sends the large ones straight to the caller (H12). */
+/**
+ * Turns one call's result or items into payloads, and sends the large ones straight to the caller
+ * (H12).
+ */
 export class Outbox {
   readonly #address: ReturnAddress | undefined;
   readonly #operation: string;

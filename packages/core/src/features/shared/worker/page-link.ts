@@ -2,12 +2,15 @@ import { Backlog, cloneValue, costOf } from '../../service/delegate.ts';
 import type { Envelope, WorkerMessage } from './messages.ts';
 
 /**
- * Posts a worker's messages to its page. The browser queues them without limit while the page is blocked,
- * so once the backlog is full, events are dropped and only the latest value is kept (H15).
+ * Posts a worker's messages to its page. The browser queues them without limit while the page is
+ * blocked, so once the backlog is full, events are dropped and only the latest value is kept (H15).
  */
 export class PageLink {
   readonly #backlog = new Backlog(() => this.#catchUp());
-  /** What has been posted since the page was last asked to confirm. It enters the backlog as one item. */
+  /**
+   * What has been posted since the page was last asked to confirm. It enters the backlog as one
+   * item.
+   */
   #unflushedCost = 0;
   #hasDropped = false;
   #latest: { readonly value: unknown } | undefined;

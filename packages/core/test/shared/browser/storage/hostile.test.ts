@@ -14,7 +14,8 @@ declare const page: StoragePage;
 let site: Site;
 let profile: BrowserContext;
 
-// Only a full browser with a profile on disk has settings, and keeps its databases when their connections are closed.
+// Only a full browser with a profile on disk has settings, and keeps its databases when their
+// connections are closed.
 beforeAll(async () => {
   site = await serve();
   const directory = await mkdtemp(join(tmpdir(), 'doyen-profile-'));

@@ -34,7 +34,9 @@ afterEach(async () => {
 const shows = (tab: Page, view: object) =>
   expect.poll(() => tab.evaluate(() => page.view()), EVENTUALLY).toMatchObject(view);
 
-/** Blocks a leader's page and worker. The worker will write as soon as `unblockWorker()` is called. */
+/**
+ * Blocks a leader's page and worker. The worker will write as soon as `unblockWorker()` is called.
+ */
 async function blockLeader(backend: Backend, origin = site.origin) {
   const leader = await browser.open(`${origin}/?backend=${backend}`);
   await shows(leader, { status: 'ready' });

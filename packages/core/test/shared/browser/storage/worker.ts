@@ -1,7 +1,10 @@
 import { expose, type SharedContext } from '../../../../src/features/shared/index.ts';
 import { block } from './block.ts';
 
-/** Where the worker keeps its one value. `idle` opens IndexedDB before `expose()`, and leaves it alone. */
+/**
+ * Where the worker keeps its one value. `idle` opens IndexedDB before `expose()`, and leaves it
+ * alone.
+ */
 export type Backend = 'indexed-db' | 'idle' | 'on-abort' | 'cache' | 'file' | 'memory';
 
 interface Store {

@@ -20,7 +20,9 @@ class ObservedWorker extends Worker {
 
 const fromScript = (url: string) => inWorker<typeof factory>(() => new ObservedWorker(url));
 
-/** A test can replace `intercept` to delay, drop or forge what a worker sends straight to this page. */
+/**
+ * A test can replace `intercept` to delay, drop or forge what a worker sends straight to this page.
+ */
 const parcels = {
   intercept: (parcel: object, deliver: (data: unknown) => void) => deliver(parcel),
 };

@@ -137,7 +137,8 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
             .sort();
         if (name === 'Firefox' && how === 'closes') {
           // Closing a process's last tab aborts whichever listener is running, with or without
-          // Doyen (`dom.abort_script_on_child_shutdown`). Only one that finished has surely sent (B2e).
+          // Doyen (`dom.abort_script_on_child_shutdown`). Only one that finished has surely sent
+          // (B2e).
           expect(bytes('two: ')).toEqual(expect.arrayContaining(bytes('finished: ')));
         } else {
           expect(bytes('two: ')).toEqual(['1', '2']);

@@ -5,8 +5,8 @@ import { Retry } from '../retry.ts';
 import type { Snapshot } from '../snapshot.ts';
 
 /**
- * Completes a newcomer's log once it is ready, newest chunk first. Without it, a member could be the
- * last to hold a fork and yet be unable to replay the calls from before it joined.
+ * Completes a newcomer's log once it is ready, newest chunk first. Without it, a member could be
+ * the last to hold a fork and yet be unable to replay the calls from before it joined.
  */
 export class LogFetcher {
   readonly #env: Environment;

@@ -120,7 +120,8 @@ export class Proposer {
 
   /**
    * A newcomer's first calls are just behind the acknowledgment that commits its joint step. If the
-   * step that ends the change left without them, they would wait a round trip for the next one (R30).
+   * step that ends the change left without them, they would wait a round trip for the next one
+   * (R30).
    */
   get #isAwaitingCalls(): boolean {
     const { env, mode } = this.#context;
@@ -147,8 +148,9 @@ export class Proposer {
   }
 
   /**
-   * A newcomer votes only once it has caught up, so that its download does not stall the room. Among
-   * devices, a download that is too small to matter travels with the step that adds the voter (R30).
+   * A newcomer votes only once it has caught up, so that its download does not stall the room.
+   * Among devices, a download that is too small to matter travels with the step that adds the voter
+   * (R30).
    */
   #isCaughtUp(follower: Follower): boolean {
     const { stamp } = follower;

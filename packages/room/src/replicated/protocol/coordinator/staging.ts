@@ -14,7 +14,10 @@ import type { Follower } from './follower.ts';
 export class Staging {
   readonly #context: BallotContext;
   readonly #delivered = new WeakSet<Call>();
-  /** The members to which an input is on its way. A slow one may still be receiving an earlier input. */
+  /**
+   * The members to which an input is on its way. A slow one may still be receiving an earlier
+   * input.
+   */
   readonly #receivers = new Set<string>();
   #current: Staged | null = null;
 

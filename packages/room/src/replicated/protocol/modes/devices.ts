@@ -61,7 +61,8 @@ export abstract class DevicesMode implements Mode {
   poll({ head, leader }: ReplicaView): void {
     const { watch } = this;
     watch.poll(this.hostUnder(leader), head?.voters ?? []);
-    // A substitute without a copy would create the state again, or preempt the ballot that it is downloading from.
+    // A substitute without a copy would create the state again, or preempt the ballot that it is
+    // downloading from.
     this.#canCoordinate = head !== undefined || !watch.isOutage || watch.hears(leader);
     this.#probeDormant();
   }
@@ -70,7 +71,9 @@ export abstract class DevicesMode implements Mode {
     return this.#canCoordinate;
   }
 
-  /** The election can keep a silent leader for 20 s (M10a, M17a), which is too long to wait (R17a). */
+  /**
+   * The election can keep a silent leader for 20 s (M10a, M17a), which is too long to wait (R17a).
+   */
   appoint(leader: string | null): string | null | undefined {
     if (!this.watch.isOutage || this.watch.hears(leader)) return undefined;
     return this.chooseSubstitute(leader) ?? undefined;
@@ -107,8 +110,9 @@ export abstract class DevicesMode implements Mode {
   }
 
   /**
-   * A member that is cut off stays provisional until the members that have been reached vote on the same state. A guest would otherwise be
-   * `connected` to its own empty room from the moment that a link opens until the merge.
+   * A member that is cut off stays provisional until the members that have been reached vote on the
+   * same state. A guest would otherwise be `connected` to its own empty room from the moment that a
+   * link opens until the merge.
    */
   isProvisional(voters: readonly VoterSet[]): boolean {
     const isApart = ({ instance, status }: Member) =>
@@ -118,7 +122,10 @@ export abstract class DevicesMode implements Mode {
     return this.#wasCutOff;
   }
 
-  /** A device that works alone may have to replay all of that work, and nobody is downloading its log. */
+  /**
+   * A device that works alone may have to replay all of that work, and nobody is downloading its
+   * log.
+   */
   logRetention({ voters }: OpenSnapshot): LogRetention {
     return domainsOf(voters).size === 1 ? 'all' : 'recent';
   }
@@ -134,7 +141,10 @@ export abstract class DevicesMode implements Mode {
     return this.directory.likelyReplicas;
   }
 
-  /** Only recovery can fork (R11). A room that had lost most of its voters would otherwise wait forever. */
+  /**
+   * Only recovery can fork (R11). A room that had lost most of its voters would otherwise wait
+   * forever.
+   */
   shouldRecover(
     voters: readonly VoterSet[],
     replicas: readonly string[],
@@ -157,7 +167,9 @@ export abstract class DevicesMode implements Mode {
     return hasVoter(voters, this.env.self);
   }
 
-  /** A promise can arrive before its sender's profile, which names the device that it votes with. */
+  /**
+   * A promise can arrive before its sender's profile, which names the device that it votes with.
+   */
   desiredVoters(caughtUp: readonly Participant[], current: VoterSet): VoterSet {
     const { replicas } = this.directory;
     const wanted = [...Object.keys(current), ...caughtUp.map(({ instance }) => instance)];
@@ -208,8 +220,9 @@ export abstract class DevicesMode implements Mode {
   }
 
   /**
-   * Picks a coordinator without the election. Members that reach each other pick the same one, so they
-   * continue together. The oldest is the most likely to have a copy, and to have waited long enough.
+   * Picks a coordinator without the election. Members that reach each other pick the same one, so
+   * they continue together. The oldest is the most likely to have a copy, and to have waited long
+   * enough.
    */
   protected chooseSubstitute(leader: string | null): string | null {
     const { self } = this.env;
@@ -217,7 +230,8 @@ export abstract class DevicesMode implements Mode {
       .filter((member) => member.candidate && this.watch.isResponsive(member))
       .sort((a, b) => a.startedAt - b.startedAt)
       .map(({ instance }) => instance);
-    // A leader that wakes from a pause is no candidate for 10 s, even if it then reaches nobody (E8a).
+    // A leader that wakes from a pause is no candidate for 10 s, even if it then reaches nobody
+    // (E8a).
     if (this.#liveness.isUnsteady()) candidates.push(self);
     const first = leader && candidates.includes(leader) ? leader : candidates[0];
     const chosen = first ? this.directory.chooseCoordinator(first) : null;
@@ -226,8 +240,9 @@ export abstract class DevicesMode implements Mode {
   }
 
   /**
-   * Chromium can deliver messages to a frozen page, whose node then answers pings while its replica is
-   * stopped. Recovery would wait 20 s for its vote. Such a page is hidden, and no candidate (R11c).
+   * Chromium can deliver messages to a frozen page, whose node then answers pings while its replica
+   * is stopped. Recovery would wait 20 s for its vote. Such a page is hidden, and no candidate
+   * (R11c).
    */
   #probeDormant(): void {
     const dormant = this.env.members
@@ -279,7 +294,10 @@ function votersOf(header: Header | undefined): [voter: string, device: string][]
   return header?.voters.flatMap((set) => Object.entries(set)) ?? [];
 }
 
-/** How long to wait for a missing quorum after the last answer, unless an outage ends the wait first. */
+/**
+ * How long to wait for a missing quorum after the last answer, unless an outage ends the wait
+ * first.
+ */
 const PATIENCE_MS = 3000;
 /** How long to wait for a member that passes health checks but does not answer. */
 const UNRESPONSIVE_MS = 20_000;

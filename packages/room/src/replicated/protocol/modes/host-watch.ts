@@ -13,8 +13,9 @@ export interface Hearing {
 }
 
 /**
- * Decides when a device stops waiting for its host and carries on (R11). It times the silence itself,
- * because a suspicion can take seconds on a slow network, and a failover or an eviction takes longer.
+ * Decides when a device stops waiting for its host and carries on (R11). It times the silence
+ * itself, because a suspicion can take seconds on a slow network, and a failover or an eviction
+ * takes longer.
  */
 export class HostWatch {
   /** Whether the host is missing, and was last heard from at least `outageMs` ago. */
@@ -24,7 +25,10 @@ export class HostWatch {
   readonly #directory: ReplicaDirectory;
   readonly #hearing: Hearing;
   #host: string | null = null;
-  /** The uptime at which the state was opened, or a host was last heard from. Updated only when needed. */
+  /**
+   * The uptime at which the state was opened, or a host was last heard from. Updated only when
+   * needed.
+   */
   #heardAt: number;
 
   constructor(env: Environment, directory: ReplicaDirectory, hearing: Hearing) {
@@ -42,8 +46,9 @@ export class HostWatch {
     this.#host = host;
     const isMissing = host === this.#env.self ? !this.hearsQuorum(voters) : !this.hears(host);
     if (isMissing) this.#noteLastMessage(voters);
-    // A device that changes networks has to open its links again, which takes about eight round trips.
-    // Without a new wait, a gap of 3 s would fork a room on a slow network just before they are back.
+    // A device that changes networks has to open its links again, which takes about eight round
+    // trips. Without a new wait, a gap of 3 s would fork a room on a slow network just before they
+    // are back.
     const onlineAt = this.#hearing.onlineAt();
     const isReconnecting = onlineAt > this.#heardAt && onlineAt < this.#heardAt + this.outageMs;
     this.isOutage = isMissing && this.#isLongAgo(isReconnecting ? onlineAt : this.#heardAt);
@@ -58,7 +63,10 @@ export class HostWatch {
     return isQuorum(voters, heard);
   }
 
-  /** Whether a member is not a suspect, is neither hung nor ignored (D28), and has answered within `outageMs`. */
+  /**
+   * Whether a member is not a suspect, is neither hung nor ignored (D28), and has answered within
+   * `outageMs`.
+   */
   readonly isResponsive = ({ instance, status }: Member): boolean =>
     status === 'alive' &&
     !this.#directory.isHung(instance) &&

@@ -1,12 +1,12 @@
-// A generation is the period between two calls of forgetAll() on a device (R26a). It is numbered by its
-// start in microseconds, or 0 before the first call. It works like a fencing token: the index holds the
-// current one, and a page that has an older one can no longer write.
+// A generation is the period between two calls of forgetAll() on a device (R26a). It is numbered by
+// its start in microseconds, or 0 before the first call. It works like a fencing token: the index
+// holds the current one, and a page that has an older one can no longer write.
 import type { Journal } from '@doyen/core/store';
 import { CLEARING_ENTRY, NO_OP_ENTRY } from './journal.ts';
 
 /**
- * Each generation has its own journals. A frozen tab delays the deletion of a database, and a room that
- * used the same name could not save until that tab woke up.
+ * Each generation has its own journals. A frozen tab delays the deletion of a database, and a room
+ * that used the same name could not save until that tab woke up.
  */
 export const journalKey = (generation: number, scope: string): string =>
   `copies\n${generation}.${scope}`;
@@ -18,7 +18,9 @@ export function nextGeneration(current: number, wallNow: number): number {
   return Math.max(current + 1, Math.floor(wallNow) * 1000);
 }
 
-/** Without the upper bound, no room would be saved for a day after the clock was set back by a day. */
+/**
+ * Without the upper bound, no room would be saved for a day after the clock was set back by a day.
+ */
 export function hasStartedBetween(
   generation: number,
   { from, to }: { from: number; to: number },

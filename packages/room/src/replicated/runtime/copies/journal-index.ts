@@ -12,17 +12,17 @@ import {
 import { awaitJournal, COPY_WAIT_MS, FORGET_MS } from './turns.ts';
 
 /**
- * For each journal's key, a time that none of its expiring copies is older than, `NEVER` if it has no such
- * copy, or `CLEARED`. It also holds `GENERATION`.
+ * For each journal's key, a time that none of its expiring copies is older than, `NEVER` if it has
+ * no such copy, or `CLEARED`. It also holds `GENERATION`.
  */
 type Listing = Map<string, number>;
 /** Sets the time of a key or, with `null`, removes the key. An entry is an array of changes. */
 type Change = [key: string, since: number | null];
 
 /**
- * Lists the journals of copies on a device, so that unused ones expire even if their room is never opened
- * again. A store cannot list its journals, so the index is one itself. It exists only while others do,
- * until `forgetAll()` gives it a generation to remember.
+ * Lists the journals of copies on a device, so that unused ones expire even if their room is never
+ * opened again. A store cannot list its journals, so the index is one itself. It exists only while
+ * others do, until `forgetAll()` gives it a generation to remember.
  */
 export class CopiesIndex {
   readonly #device: Device;
@@ -39,14 +39,17 @@ export class CopiesIndex {
    */
   async add(key: string): Promise<void> {
     const { clock, isPermanent } = this.#device;
-    // A room without a store can share this index with an `indexedDbStore()`, and would sweep its copies.
+    // A room without a store can share this index with an `indexedDbStore()`, and would sweep its
+    // copies.
     const since = isPermanent ? NEVER : clock.wallNow();
     const listing = await this.#update((known) => (known.has(key) ? [] : [[key, since]]));
     if (generationIn(listing) !== generationOf(key))
       throw new Error('the copies have been deleted');
   }
 
-  /** Records when a sweep next has to open a journal. It never opens one that has only used copies. */
+  /**
+   * Records when a sweep next has to open a journal. It never opens one that has only used copies.
+   */
   async reschedule(journal: CopiesJournal): Promise<void> {
     const { key, isPermanent, expiringCopies } = journal;
     const times = expiringCopies.map(({ savedAt }) => savedAt);
@@ -58,7 +61,10 @@ export class CopiesIndex {
     });
   }
 
-  /** Starts a generation, and erases the journals of earlier ones that are listed or among `knownKeys`. */
+  /**
+   * Starts a generation, and erases the journals of earlier ones that are listed or among
+   * `knownKeys`.
+   */
   forgetAll(knownKeys: readonly string[]): Promise<void> {
     return twice(() => this.#forgetAll(knownKeys));
   }
@@ -104,7 +110,8 @@ export class CopiesIndex {
         return [[GENERATION, nextGeneration(generationIn(current), clock.wallNow())]];
       }),
     );
-    // Erase even if that fails. Full storage has room for the generation only in the second attempt.
+    // Erase even if that fails. Full storage has room for the generation only in the second
+    // attempt.
     await Promise.allSettled([awaitJournal(COPY_WAIT_MS, started, clock)]);
     const generation = listing.get(GENERATION) ?? Infinity;
     const keys = [...new Set([...knownKeys, ...listing.keys()])].filter(
@@ -112,14 +119,15 @@ export class CopiesIndex {
     );
     await this.#erase(keys, (key) => listing.get(key) === CLEARED);
     await started;
-    // A page that had just removed the last key may have deleted the index, and the generation with it.
+    // A page that had just removed the last key may have deleted the index, and the generation with
+    // it.
     if ((await this.#limit(this.generation())) < generation)
       throw new Error('another page deleted the index');
   }
 
   /**
-   * A frozen tab blocks the deletion of a database that it has open, but not a write that clears it.
-   * Each update rewrites the whole index, so an update per journal would take quadratic time.
+   * A frozen tab blocks the deletion of a database that it has open, but not a write that clears
+   * it. Each update rewrites the whole index, so an update per journal would take quadratic time.
    */
   async #erase(keys: readonly string[], isCleared = (_key: string) => false): Promise<void> {
     if (keys.length === 0) return;
@@ -134,7 +142,8 @@ export class CopiesIndex {
     const cleared = keys.filter((key) => !deleted.includes(key));
     // Opening one would wait behind its blocked deletion, so the next forgetAll() must know not to.
     const marking = this.#update(() => cleared.map((key) => [key, CLEARED]));
-    // From here on, every journal is empty. Whatever fails stays listed, and the next sweep tries again.
+    // From here on, every journal is empty. Whatever fails stays listed, and the next sweep tries
+    // again.
     const { clock } = this.#device;
     await Promise.allSettled([awaitJournal(COPY_WAIT_MS, marking, clock)]);
     await this.#forEach(cleared, (key) =>
@@ -143,7 +152,10 @@ export class CopiesIndex {
     await Promise.allSettled([awaitJournal(BLOCKED_MS, this.#unlist(deleted), clock)]);
   }
 
-  /** Runs a few tasks at a time. If all started together, each would take as long as all, and time out. */
+  /**
+   * Runs a few tasks at a time. If all started together, each would take as long as all, and time
+   * out.
+   */
   async #forEach(keys: readonly string[], task: (key: string) => Promise<unknown>): Promise<void> {
     const queue = [...keys];
     const workers = Array.from({ length: MAX_CONCURRENT_ERASURES }, async () => {
@@ -210,7 +222,10 @@ async function clear(journal: Journal): Promise<void> {
   await journal.compact(CLEARING_ENTRY);
 }
 
-/** Applies changes, and any that other pages have made meanwhile, to the listing that `decide` was given. */
+/**
+ * Applies changes, and any that other pages have made meanwhile, to the listing that `decide` was
+ * given.
+ */
 async function update(journal: Journal, decide: (listing: Listing) => Change[]): Promise<Listing> {
   const listing = replay(new Map(), await journal.read());
   const changes = decide(listing);

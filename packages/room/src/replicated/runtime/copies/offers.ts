@@ -2,7 +2,9 @@ import type { HistoryOrder } from '../../protocol/modes/forks.ts';
 import type { Saved } from '../../protocol/snapshot.ts';
 import type { Copy } from './journal.ts';
 
-/** The copies of other pages, from when this page finds them until its own copy replaces them (R21). */
+/**
+ * The copies of other pages, from when this page finds them until its own copy replaces them (R21).
+ */
 export class Offers {
   #open: Copy[] = [];
   /** The latest version taken from each page, while that page has a copy. */

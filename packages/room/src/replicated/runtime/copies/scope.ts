@@ -10,7 +10,10 @@ import type { Definition } from '../../protocol/definition.ts';
 /** A state's name, and the user that the application has set for it, if any. */
 export type Owner = Pick<Definition, 'name' | 'user'>;
 
-/** Decides which journal holds a state's copies. That depends on its user and on the node's secrets (R27). */
+/**
+ * Decides which journal holds a state's copies. That depends on its user and on the node's secrets
+ * (R27).
+ */
 export class Scope {
   /** Set once a copy has been taken or saved. The state then belongs to this scope permanently. */
   isBound = false;
@@ -25,7 +28,10 @@ export class Scope {
     this.#owner = owner;
   }
 
-  /** Part of the journal's key. It is hashed, so that a listing of the storage names neither the room nor its scope. */
+  /**
+   * Part of the journal's key. It is hashed, so that a listing of the storage names neither the
+   * room nor its scope.
+   */
   get id(): string {
     const scope = (this.isBound ? this.#value : null) ?? this.#topology.scope();
     const { name, user = null } = this.#owner;
@@ -33,8 +39,8 @@ export class Scope {
   }
 
   /**
-   * A wrapper can start a private transport late, so a room that looks public may not be. Its copies are
-   * held back until the node has finished discovery, found a peer or become the leader.
+   * A wrapper can start a private transport late, so a room that looks public may not be. Its
+   * copies are held back until the node has finished discovery, found a peer or become the leader.
    * A state can do nothing before that anyway.
    */
   get isSettled(): boolean {

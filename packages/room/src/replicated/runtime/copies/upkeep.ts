@@ -1,6 +1,8 @@
 import type { Clock } from '@doyen/core/internal';
 
-/** Schedules the daily jobs of an open page: renewing its own copy, and deleting expired ones (R28). */
+/**
+ * Schedules the daily jobs of an open page: renewing its own copy, and deleting expired ones (R28).
+ */
 export class Upkeep {
   readonly #clock: Clock;
   readonly #renew: () => void;
@@ -13,8 +15,8 @@ export class Upkeep {
   }
 
   /**
-   * Call this after each save. The first renewal comes early, because a page that had found the journal
-   * empty may have deleted it just after this one's first write.
+   * Call this after each save. The first renewal comes early, because a page that had found the
+   * journal empty may have deleted it just after this one's first write.
    */
   start(): void {
     this.#cancel ??= this.#schedule(FIRST_RENEWAL_MS);

@@ -46,5 +46,8 @@ export class Transfer {
   }
 }
 
-/** The leader repeats an offer this often. Accepting an older one could depose a leader that has resumed. */
+/**
+ * The leader repeats an offer this often. Accepting an older one could depose a leader that has
+ * resumed.
+ */
 export const OFFER_MS = 500;

@@ -1,8 +1,9 @@
 // Detects deaf members, which can send to this node but cannot receive from it, and turns that
 // one-way failure into an ordinary partition (M20).
 //
-// Unanswered pings cannot identify one, because a long queue also delays replies. But a member behind
-// a long queue keeps receiving, while a deaf one suspects this node and says so in every ping.
+// Unanswered pings cannot identify one, because a long queue also delays replies. But a member
+// behind a long queue keeps receiving, while a deaf one suspects this node and says so in every
+// ping.
 import { bestLink } from '../links/links.ts';
 import { DEAD_PING_INTERVAL_MS } from '../links/pings.ts';
 import type { Entry } from './entry.ts';

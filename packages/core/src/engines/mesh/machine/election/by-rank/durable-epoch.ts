@@ -50,7 +50,10 @@ export class DurableEpoch {
     clearIneligible(this.#view, this.#ineligibility, 'storing');
   }
 
-  /** The others wait for the first candidate in line, so it must stand aside while it cannot claim (E4c). */
+  /**
+   * The others wait for the first candidate in line, so it must stand aside while it cannot claim
+   * (E4c).
+   */
   failed(): void {
     markIneligible(this.#view, this.#ineligibility, 'storing');
     wake(this.#view);

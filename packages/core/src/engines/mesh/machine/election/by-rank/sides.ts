@@ -31,8 +31,9 @@ export function isForeign(view: View, { instance, succeeds }: MemberRecord): boo
 }
 
 /**
- * Whether a side that no longer has a leader loses a merge to a foreign claim (E17). A node that only
- * missed a failover does not, nor does one that meets a lone newcomer: it may hold the only copy of a state.
+ * Whether a side that no longer has a leader loses a merge to a foreign claim (E17). A node that
+ * only missed a failover does not, nor does one that meets a lone newcomer: it may hold the only
+ * copy of a state.
  */
 export function losesWithoutLeader(view: View, claim: MemberRecord): boolean {
   if (!view.claim || claim.status !== 'alive') return false;

@@ -212,7 +212,10 @@ export class LeaderRole {
     this.#parts.bootstrap.broadcast();
   }
 
-  /** An unwilling or stalling leader hands over to a responsive candidate that has caught up (Q3, Q13). */
+  /**
+   * An unwilling or stalling leader hands over to a responsive candidate that has caught up (Q3,
+   * Q13).
+   */
   #handOverIfUnfit({ acks, isAnnounced }: Term): void {
     const { ineligibility, view, evidence, offer, transfer } = this.#parts;
     const shouldHandOver = ineligibility.has('unwilling') || ineligibility.has('stalled');

@@ -13,7 +13,10 @@ interface OutageParts {
   readonly ineligibility: Ineligibility;
 }
 
-/** Tells the application why its cluster stays without a leader (Q15). It has no effect on elections. */
+/**
+ * Tells the application why its cluster stays without a leader (Q15). It has no effect on
+ * elections.
+ */
 export class OutageReporter {
   readonly #parts: OutageParts;
   /** The storage id that each member last reported. */

@@ -47,8 +47,9 @@ export interface QuorumOptions<Evidence = unknown> {
    */
   readonly backoffFactor?: number;
   /**
-   * Caps the random part of the election timeout, which grows by `backoffFactor` after each failed campaign.
-   * A lower cap ends an outage sooner; a higher one makes split votes less likely. @defaultValue 10 000
+   * Caps the random part of the election timeout, which grows by `backoffFactor` after each failed
+   * campaign. A lower cap ends an outage sooner; a higher one makes split votes less likely.
+   * @defaultValue 10 000
    */
   readonly maxBackoffMs?: number;
   /**
@@ -58,8 +59,8 @@ export interface QuorumOptions<Evidence = unknown> {
    */
   readonly preVote?: boolean;
   /**
-   * The leader removes a voter that is no longer a member and has been silent for this long, and adds
-   * it back if it returns. `null` disables automatic removal.
+   * The leader removes a voter that is no longer a member and has been silent for this long, and
+   * adds it back if it returns. `null` disables automatic removal.
    * @defaultValue 12 000
    */
   readonly removeAfterMs?: number | null;

@@ -1,6 +1,8 @@
 import { type Context, isDue, wake } from '../../context.ts';
 
-/** Not a multiple of a second, so that probes fall between heartbeats and between throttled ticks. */
+/**
+ * Not a multiple of a second, so that probes fall between heartbeats and between throttled ticks.
+ */
 const INTERVAL_MS = 2300;
 /** A page that is merely busy usually delays a timer by less. */
 const LATE_MS = 150;
@@ -9,8 +11,8 @@ const SAMPLE_COUNT = 4;
 /**
  * Detects throttled timers before an election depends on them (Q5).
  *
- * Messages wake a follower so often that its own timers rarely look late. Without a probe, two throttled
- * voters can campaign on the same tick and split the vote.
+ * Messages wake a follower so often that its own timers rarely look late. Without a probe, two
+ * throttled voters can campaign on the same tick and split the vote.
  */
 export class TimerProbe {
   #dueAt: number | undefined;
