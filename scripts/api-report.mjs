@@ -38,7 +38,7 @@ for (const config of configs) checkImports(config);
 /** No report describes an internal entry point, so a change to its types would go unnoticed. */
 function checkImports({ reportFilePath, reportTempFilePath }) {
   const report = readFileSync(reportTempFilePath, 'utf8');
-  for (const line of report.match(/^import .*\/internal';$/gm) ?? []) {
+  for (const line of report.match(/^import .*\/internal\b.*/gm) ?? []) {
     console.error(`${reportFilePath}: ${line} Export this name from a public entry point instead.`);
     process.exitCode = 1;
   }
@@ -60,7 +60,7 @@ function configsOf(folder) {
   const packageJsonFullPath = path.join(folder, 'package.json');
   const { exports } = JSON.parse(readFileSync(packageJsonFullPath, 'utf8'));
   return Object.entries(exports)
-    .filter(([entry, { types }]) => types && entry !== './internal')
+    .filter(([entry, { types }]) => types && !entry.startsWith('./internal'))
     .map(([entry, { types }]) =>
       ExtractorConfig.prepare({
         packageJsonFullPath,

@@ -9,7 +9,7 @@ export const ENTRY_POINTS = readdirSync(path.join(root, 'packages'))
     const inside = path.join(root, 'packages', folder);
     const { name, exports } = JSON.parse(readFileSync(path.join(inside, 'package.json'), 'utf8'));
     return Object.keys(exports)
-      .filter((key) => key !== './internal' && exports[key]['doyen-source'])
+      .filter((key) => !key.startsWith('./internal') && exports[key]['doyen-source'])
       .sort()
       .map((key) => ({
         name: path.posix.join(name, key),

@@ -1,6 +1,9 @@
 import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { build } from 'esbuild';
 import { expect, test } from 'vitest';
 import { APPS, bundleSize, RECORD_FILE } from '../bundle-size.mjs';
+import { root } from '../workspace.mjs';
 
 const recorded: Record<string, number> = JSON.parse(readFileSync(RECORD_FILE, 'utf8'));
 const ADVICE = 'If the growth is intended, run `npm run size:update` and explain it in the commit';
@@ -11,3 +14,25 @@ test.each(Object.entries(APPS))(
     expect(await bundleSize(imports), ADVICE).toBeLessThanOrEqual((recorded[name] ?? 0) * 1.15);
   },
 );
+
+// Unlike Vite, esbuild takes a module out of a lazy chunk as soon as an imported entry point
+// re-exports it, even if the application does not use that export.
+test.each([
+  ['replicated', '@doyen/room/replicated'],
+  ['sharedSocket', '@doyen/yjs'],
+])('with esbuild, tabs that use %s() still load the mesh engine on demand', async (name, entry) => {
+  const contents = `export { join } from '@doyen/core/tabs'; export { ${name} } from '${entry}';`;
+  const { metafile } = await build({
+    stdin: { contents, resolveDir: path.join(root, 'bench') },
+    bundle: true,
+    splitting: true,
+    format: 'esm',
+    outdir: 'unused',
+    write: false,
+    metafile: true,
+  });
+  const chunks = Object.values(metafile.outputs).filter(({ inputs }) =>
+    Object.keys(inputs).some((file) => file.includes('/engines/mesh/')),
+  );
+  expect(chunks).toMatchObject([{ entryPoint: expect.stringContaining('without-locks') }]);
+});

@@ -40,8 +40,8 @@ export type {
   MemberEvent,
   MemberLeaveEvent,
   StateChangeEvent,
+  TypedEventTarget,
 } from './node/event.ts';
-export { TypedEventTarget } from './node/event.ts';
 export type { Inspection } from './node/inspection.ts';
 export type { LeadOptions, Work } from './node/lead.ts';
 export type { Leadership, LeadershipEventMap } from './node/leadership.ts';

@@ -1,4 +1,4 @@
-import type { SharedSecret } from '@doyen/core/internal';
+import type { SharedSecret } from '@doyen/core/internal/network';
 
 /**
  * Channel binding (RFC 5056). Each end proves that it knows the secret, and the proof covers both

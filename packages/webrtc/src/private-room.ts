@@ -1,4 +1,4 @@
-import { privateRoomIdOf, type SharedSecret } from '@doyen/core/internal';
+import { privateRoomIdOf, type SharedSecret } from '@doyen/core/internal/network';
 import { xchacha20poly1305 } from '@noble/ciphers/chacha.js';
 import { Binding } from './binding.ts';
 import type { Room } from './room.ts';

@@ -1,4 +1,4 @@
-import { type SiblingState, siblingsOf } from '@doyen/core/internal';
+import { type SiblingState, siblingsOf } from '@doyen/core/internal/network';
 import { expect, onTestFinished, test } from 'vitest';
 import { FakeSocket } from '../../signaling/test/fake-socket.ts';
 import { PONG } from '../src/heartbeat.ts';

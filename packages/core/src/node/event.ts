@@ -31,7 +31,7 @@ type EventTargetMethod = 'addEventListener' | 'removeEventListener' | 'dispatchE
  * target alive, so after a garbage collection the others would stay when their signals abort. A
  * destroyed Yjs provider would then keep answering messages.
  */
-class AbortableEventTarget extends EventTarget {
+export class AbortableEventTarget extends EventTarget {
   override addEventListener(
     type: string,
     listener: EventListenerOrEventListenerObject | null,

@@ -1,6 +1,7 @@
 // The stored form of a room, for listing, reading and importing it without starting its node.
 
-import { decodeEpoch, SERVER_ID } from '@doyen/core/internal';
+import { SERVER_ID } from '@doyen/core/internal';
+import { decodeEpoch } from '@doyen/core/internal/network';
 import { savedValueOf } from '../replicated/runtime/journal-entries.ts';
 
 /** All that a room's node has stored. */

@@ -1,5 +1,4 @@
-import { DoyenError } from '@doyen/core';
-import { systemHost } from '@doyen/core/internal';
+import { DoyenError, systemHost } from '@doyen/core/internal';
 import { browserJournals, findStoredCopies } from './runtime/copies/browser.ts';
 import { CopiesIndex } from './runtime/copies/journal-index.ts';
 

@@ -1,6 +1,6 @@
 // Quotas for a room's sockets and memory. When a limit is reached, the room evicts a socket of the
 // principal that uses the most, so that one client cannot lock the others out.
-import { MAX_WHOLE_BYTES } from '@doyen/core/internal';
+import { MAX_WHOLE_BYTES } from '@doyen/core/internal/network';
 import type { Visitor } from './visitor.ts';
 
 /**

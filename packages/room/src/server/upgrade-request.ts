@@ -1,4 +1,5 @@
-import { formatValue, isLoopback, isOriginAllowed, PROXY_HEADERS } from '@doyen/core/internal';
+import { formatValue } from '@doyen/core/internal';
+import { isLoopback, isOriginAllowed, PROXY_HEADERS } from '@doyen/core/internal/network';
 import { type Origins, roomIdOf } from '@doyen/core/websocket';
 import type { RoomRequest } from './types.ts';
 

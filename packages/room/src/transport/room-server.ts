@@ -1,23 +1,25 @@
 import type { Transport, TransportHandler } from '@doyen/core';
 import {
-  attempt,
-  CLOSE,
   checkValue,
-  declareSecret,
   describeThrown,
-  type Ending,
-  type Endpoint,
   formatValue,
-  type Greeting,
-  OPEN,
   redactUrls,
   SERVER_ID,
+  TEXT,
+} from '@doyen/core/internal';
+import {
+  attempt,
+  CLOSE,
+  declareSecret,
+  type Ending,
+  type Endpoint,
+  type Greeting,
+  OPEN,
   type SocketClass,
   SocketTransport,
   type Start,
   socketClassOf,
-  TEXT,
-} from '@doyen/core/internal';
+} from '@doyen/core/internal/network';
 import type { Socket } from '@doyen/core/websocket';
 import { encodeTicket, segmentOf } from './room-protocol.ts';
 

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { setImmediate as nextIteration } from 'node:timers/promises';
-import { ForwardedSocket, SERVER_ID } from '@doyen/core/internal';
+import { SERVER_ID } from '@doyen/core/internal';
+import { ForwardedSocket } from '@doyen/core/internal/network';
 import { websocket } from '@doyen/core/websocket';
 import { expect, type TestContext, test, vi } from 'vitest';
 import { FairScheduler } from '../../src/node/fair-scheduler.ts';

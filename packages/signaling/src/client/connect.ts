@@ -2,12 +2,12 @@ import {
   byteLength,
   checkRequired,
   FUNCTION,
-  isRoomId,
   isWebSocketUrl,
   type Rules,
   SIGNAL,
   TEXT,
 } from '@doyen/core/internal';
+import { isRoomId } from '@doyen/core/internal/network';
 import { MAX_META_BYTES } from '../protocol/protocol.ts';
 import { type ClientOptions, SignalingClient } from './client.ts';
 

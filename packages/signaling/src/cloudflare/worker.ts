@@ -4,7 +4,7 @@
  * @packageDocumentation
  */
 
-import { checkRemoval } from '@doyen/core/internal';
+import { checkRemoval } from '@doyen/core/internal/network';
 import type { Removal } from '@doyen/core/websocket';
 import { warnIfTurnIsOpen } from '../hub/access.ts';
 import { roomOf } from '../hub/gate.ts';

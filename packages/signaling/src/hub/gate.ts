@@ -1,4 +1,4 @@
-import { isRoomId } from '@doyen/core/internal';
+import { isRoomId } from '@doyen/core/internal/network';
 import { HELLO_PARAMETER } from '../protocol/protocol.ts';
 
 /** Extracts the room id from `{path}/rooms/{room}`, or returns `undefined`. */

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { addressKey } from '@doyen/core/internal';
+import { addressKey } from '@doyen/core/internal/network';
 import type { SignalingLimits } from '../hub/limits.ts';
 import { type Closing, closing, type Reason } from '../protocol/closing.ts';
 

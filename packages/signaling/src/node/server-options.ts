@@ -1,8 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import {
-  BASE_PATH,
   checkOptions,
-  checkOrigins,
   FUNCTION,
   formatValue,
   MAX_TIMER_MS,
@@ -10,6 +8,7 @@ import {
   type Rules,
   withMethods,
 } from '@doyen/core/internal';
+import { BASE_PATH, checkOrigins } from '@doyen/core/internal/network';
 import { type Backplane, NAMESPACE } from '../cluster/backplane.ts';
 import { ACCESS, type AccessOptions } from '../hub/access.ts';
 import { checkTurn } from '../hub/turn.ts';

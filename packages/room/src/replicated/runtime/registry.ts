@@ -1,5 +1,6 @@
-import { DoyenError, type DoyenNode, type Inspection, type Member } from '@doyen/core';
+import type { DoyenNode, Inspection, Member } from '@doyen/core';
 import {
+  DoyenError,
   type EngineEvent,
   type Failure,
   type Feature,
