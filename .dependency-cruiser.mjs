@@ -127,6 +127,12 @@ const rules = [
     to: { path: ROOM_SERVER },
   },
   {
+    name: 'only-the-node-server-of-a-room-uses-node',
+    from: { path: ROOM, pathNot: `${ROOM}node/` },
+    to: { pathNot: ['^packages/', '^cloudflare:', 'node_modules/(lib0|mutative|valibot)/'] },
+  },
+  only('replication-base-has-only-the-core', ROOM, 'replicated/base', []),
+  {
     name: 'replication-protocol-is-free-of-io',
     from: { path: `${ROOM}replicated/(protocol|transfer|value)/` },
     to: {
