@@ -7,7 +7,13 @@ export function tapWire() {
   class Tapped extends WebSocket {
     isCut = false;
     isResting = false;
-    lastSent: string | Uint8Array = '';
+    /**
+     * The page's `rest <n>`, until the next frame. It need not be the last message that was sent,
+     * because the watchdog can send a `ping` before the echo arrives (W8).
+     */
+    request: string | null = null;
+    /** Whether the page has sent a `ping` since this rest began. */
+    hasPinged = false;
     answeredKeepalives = 0;
 
     constructor(url: string) {
@@ -17,8 +23,9 @@ export function tapWire() {
 
     override send(data: string | Uint8Array) {
       if (this.isCut) return;
-      if (typeof data !== 'string') this.isResting = false;
-      this.lastSent = data;
+      if (typeof data !== 'string') this.onFrame();
+      else if (data.startsWith('rest ')) this.request = data;
+      else if (data === 'ping') this.hasPinged = this.isResting;
       super.send(data);
     }
 
@@ -26,15 +33,21 @@ export function tapWire() {
       if (this.isCut) return false;
       if (type === 'message') {
         const [data, isBinary] = args;
-        if (isBinary) this.isResting = false;
-        else if (/^rest \d+$/.test(String(data))) this.isResting = String(data) === this.lastSent;
-        else if (this.isResting && this.lastSent === 'ping') this.answeredKeepalives += 1;
+        if (isBinary) this.onFrame();
+        else if (String(data) === this.request) this.isResting = true;
+        else if (this.hasPinged) this.answeredKeepalives += 1;
       }
       return super.emit(type, ...args);
     }
 
     override close(code?: number, reason?: string) {
       if (!this.isCut) super.close(code, reason);
+    }
+
+    onFrame() {
+      this.isResting = false;
+      this.request = null;
+      this.hasPinged = false;
     }
   }
 
