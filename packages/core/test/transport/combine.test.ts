@@ -101,6 +101,15 @@ describe('combine', () => {
     expect(recorder.of('discovery').map(({ pending }) => pending)).toEqual([3, 4, 1, 0]);
   });
 
+  it('W20a: ignores a full room, unless the WebSocket transport itself reports it', () => {
+    const direct = new Puppet();
+    const socket = Object.assign(new Puppet(), { isFallback: true });
+    const recorder = start(combine(direct, socket));
+    direct.handler.fail('room-full', 'from signaling');
+    socket.handler.fail('room-full', 'from the server');
+    expect(recorder.of('fail').map(({ message }) => message)).toEqual(['from the server']);
+  });
+
   it('forwards faults and lifecycle events', () => {
     const [one, two] = [new Puppet(), new Puppet()];
     const recorder = start(combine(one, two));
