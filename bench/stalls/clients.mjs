@@ -3,7 +3,7 @@ import net from 'node:net';
 import { join } from '@doyen/core';
 import { WebSocket } from 'ws';
 import { instancePrefixOf } from '../../packages/room/dist/replicated/protocol/users.js';
-import { roomServer } from '../../packages/room/dist/transport/room-server.js';
+import { roomServer } from '../../packages/room/dist/transport/room-endpoint.js';
 import { BOARD } from './board.mjs';
 import { importFromCheckout } from './checkout.mjs';
 
