@@ -18,7 +18,7 @@ export const PACKAGE_SECONDS = {
     'cross-browser': 280,
     redis: 5,
     'model-check': 35,
-    fuzz: 50,
+    fuzz: 20,
     runtimes: 20,
   },
   react: { io: 10, browser: 20 },
@@ -34,6 +34,7 @@ export const PACKAGE_SECONDS = {
     folder: 130,
     postgres: 240,
     replication: 140,
+    fuzz: 30,
     runtimes: 210,
   },
   signaling: {
