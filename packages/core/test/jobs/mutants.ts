@@ -44,7 +44,8 @@ export const MUTANTS: readonly Mutant[] = [
     apply() {
       const { alarm } = SimHost.prototype;
       vi.spyOn(SimHost.prototype, 'alarm').mockImplementation(function (this: SimHost, fire, ms) {
-        return String(fire).includes('fence-failed') ? () => undefined : alarm.call(this, fire, ms);
+        // The deadline for opening fences is the only alarm that `within()` sets.
+        return String(fire).includes('TIMED_OUT') ? () => undefined : alarm.call(this, fire, ms);
       });
     },
   },
