@@ -140,9 +140,10 @@ function copiesOn(page: Page) {
 
 /** Adds a card as a modified page would, whose actions check no role. Returns the error. */
 function forgeCall(page: Page, cluster: string, user: string, token?: string) {
-  // A string, because Vitest rewrites import().
+  // A string, because Vitest rewrites import(). It names the prebundled package, since importing
+  // the sources would make Vite discover their dependencies, and reload the page.
   return page.evaluate(`(async () => {
-    const { joinRoom } = await import('/@fs${root}/packages/room/src/index.ts');
+    const { joinRoom } = await import('/@id/@doyen/room');
     const { definition } = await import('/@fs${root}/examples/react-flow/definition.ts');
     const { token, ...options } = ${JSON.stringify({ cluster, user, token, persist: false })};
     const server = 'ws://' + location.host + '/rooms';
