@@ -5,7 +5,7 @@ import { RestartBackoff } from '../../../node/restart-backoff.ts';
 import { fromPostedError } from '../../service/delegate.ts';
 import { type Listener, Outcome, type Route } from '../../service/handle.ts';
 import { resourceError } from '../resource-error.ts';
-import type { TopicItem } from './reader.ts';
+import type { TopicItem } from './topic.ts';
 import { TOPIC_METHOD } from './topics.ts';
 
 /** Receives one topic. Its callbacks must not throw. */

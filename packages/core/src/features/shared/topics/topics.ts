@@ -1,8 +1,8 @@
 import { DoyenError } from '../../../base/error.ts';
 import { checkValue, FUNCTION } from '../../../base/validation.ts';
+import type { Reader } from '../reader.ts';
 import type { SharedContext, TopicHandler } from '../types.ts';
-import type { Reader } from './reader.ts';
-import { Topic, type TopicHost } from './topic.ts';
+import { Topic, type TopicHost, type TopicItem } from './topic.ts';
 
 /**
  * The method that streams a topic. No application can have it, because names with `_` are hidden.
@@ -44,7 +44,7 @@ export class Topics {
    * Implements {@link TOPIC_METHOD}. Like any method, it is called only while the resource is open,
    * so `#host` is always set.
    */
-  readonly read = (input: unknown): Reader => {
+  readonly read = (input: unknown): Reader<TopicItem> => {
     const name = String(input);
     const topic = this.#topics.get(name) ?? new Topic(name, this.#host as TopicHost);
     this.#topics.set(name, topic);

@@ -1,33 +1,26 @@
-import { Backlog, costOf, type PostedError } from '../../service/delegate.ts';
-
-/** What the leader streams to one listener of a topic. */
-export type TopicItem =
-  | { readonly type: 'event'; readonly event: unknown }
-  /** The topic is subscribed, and earlier events may be missing. */
-  | { readonly type: 'gap' }
-  | { readonly type: 'error'; readonly error: PostedError };
+import { Backlog, costOf } from '../service/delegate.ts';
 
 /** An item, and the number of bytes that it adds to a reader's backlog. */
-export interface Entry {
-  readonly item: TopicItem;
+export interface Entry<Item> {
+  readonly item: Item;
   readonly cost: number;
 }
 
-export const entryOf = (item: TopicItem): Entry => ({ item, cost: costOf([item]) });
+export const entryOf = <const Item>(item: Item): Entry<Item> => ({ item, cost: costOf([item]) });
 
 /**
  * One listener's stream on the leader. An `eventStream()` ends when its reader falls behind, which
  * would unsubscribe a frozen tab's topic. This drops events instead, within the same bound as
  * `emit()` (H15).
  */
-export class Reader implements AsyncIterableIterator<TopicItem[]> {
+export class Reader<Item> implements AsyncIterableIterator<Item[]> {
   /**
    * As in `eventStream()`, `return()` works during a pending `next()`, so it is safe to read ahead.
    */
   readonly isEventStream = true;
   readonly #backlog: Backlog;
   readonly #onClose: () => void;
-  readonly #queue: Entry[] = [];
+  readonly #queue: Entry<Item>[] = [];
   #wake: (() => void) | undefined;
   #isClosed = false;
 
@@ -37,7 +30,7 @@ export class Reader implements AsyncIterableIterator<TopicItem[]> {
     this.#onClose = owner.onClose;
   }
 
-  push(entry: Entry): void {
+  push(entry: Entry<Item>): void {
     if (this.#backlog.isFull) return;
     this.#backlog.add(entry.cost);
     this.#queue.push(entry);
@@ -48,7 +41,7 @@ export class Reader implements AsyncIterableIterator<TopicItem[]> {
    * Returns several items at a time, because copying and sending each by itself makes a burst three
    * times slower.
    */
-  async next(): Promise<IteratorResult<TopicItem[]>> {
+  async next(): Promise<IteratorResult<Item[]>> {
     if (this.#queue.length === 0 && !this.#isClosed) {
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
@@ -60,7 +53,7 @@ export class Reader implements AsyncIterableIterator<TopicItem[]> {
     return { done: false, value: batch.map(({ item }) => item) };
   }
 
-  async return(): Promise<IteratorResult<TopicItem[]>> {
+  async return(): Promise<IteratorResult<Item[]>> {
     if (!this.#isClosed) this.#onClose();
     this.#isClosed = true;
     this.#queue.length = 0;
@@ -73,7 +66,7 @@ export class Reader implements AsyncIterableIterator<TopicItem[]> {
   }
 
   /** Dequeues as many entries as fit into a batch. An oversized entry gets a batch to itself. */
-  #takeBatch(): Entry[] {
+  #takeBatch(): Entry<Item>[] {
     let count = 0;
     let totalCost = 0;
     for (const { cost } of this.#queue) {
