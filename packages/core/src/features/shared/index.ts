@@ -14,6 +14,16 @@ export {
   type StreamOptions,
   withLeader,
 } from '../service/index.ts';
+export { sharedFeed } from './feed/shared-feed.ts';
+export type {
+  Cursor,
+  FeedContext,
+  FeedFactory,
+  FeedGap,
+  FeedListenOptions,
+  FeedOptions,
+  SharedFeed,
+} from './feed/types.ts';
 export { shared } from './shared.ts';
 export type {
   FailOptions,

@@ -53,7 +53,7 @@ export function fakeTabs(): FakeTabs {
       cleanups.push(tab.close);
       return tab;
     },
-    stub(resource, factory) {
+    stub(resource: unknown, factory: unknown) {
       checkValue('factory', factory, FUNCTION, 'tabs.stub()');
       const { definition } = find(resource, 'tabs.stub()');
       cleanups.push(override(definition, { factory: factory as Definition['factory'] }));
@@ -77,7 +77,7 @@ function openTab(browser: FakeBrowser): FakeTab {
       await new Promise<void>((resolve) => {
         copy.handle.subscribe(({ status }) => status === 'connecting' || resolve());
       });
-      return copy.handle as typeof handle;
+      return copy.handle as unknown as typeof handle;
     },
     async join(options) {
       const node = await page.join(options);

@@ -1,4 +1,5 @@
 import type { JoinTabsOptions } from '../../engines/tabs/options.ts';
+import type { FeedFactory, SharedFeed } from '../../features/shared/feed/types.ts';
 import type { Shared, SharedFactory } from '../../features/shared/types.ts';
 import type { DoyenNode } from '../../node/node.ts';
 
@@ -13,12 +14,19 @@ export interface FakeTabs {
    * resource is used. For an `inWorker()` resource, pass a fake or the worker module's default
    * export.
    *
-   * @throws TypeError if `resource` does not come from `shared()`, or `factory` is not a function.
+   * @throws TypeError if `resource` does not come from `shared()` or `sharedFeed()`, or `factory`
+   * is not a function.
    */
-  readonly stub: <Api, Value, Event>(
-    resource: Shared<Api, Value, Event> | ((key: string) => Shared<Api, Value, Event>),
-    factory: NoInfer<SharedFactory<Api, Value, Event>>,
-  ) => void;
+  readonly stub: {
+    <Api, Value, Event>(
+      resource: Shared<Api, Value, Event> | ((key: string) => Shared<Api, Value, Event>),
+      factory: NoInfer<SharedFactory<Api, Value, Event>>,
+    ): void;
+    <Api, Event>(
+      feed: SharedFeed<Api, Event> | ((key: string) => SharedFeed<Api, Event>),
+      connect: NoInfer<FeedFactory<Api, Event>>,
+    ): void;
+  };
   /**
    * Delivers the messages in transit, closes every tab and room, removes the stubs and resets every
    * resource to `initial`. Calls that are still running reject.
@@ -32,11 +40,11 @@ export interface FakeTab {
    * Subscribes to a resource in this tab until the tab closes.
    *
    * @returns This tab's own handle, once its status is `ready` or `error`.
-   * @throws TypeError if `resource` does not come from `shared()`.
+   * @throws TypeError if `resource` does not come from `shared()` or `sharedFeed()`.
    */
-  readonly use: <Api, Value, Event>(
-    resource: Shared<Api, Value, Event>,
-  ) => Promise<Shared<Api, Value, Event>>;
+  readonly use: <Handle extends Omit<Shared<unknown, unknown>, 'listen'>>(
+    resource: Handle,
+  ) => Promise<Handle>;
   /** Joins a cluster in this tab, and resolves once the resulting messages have been delivered. */
   readonly join: (options: JoinTabsOptions) => Promise<DoyenNode>;
   /** Closes the tab. If it was the leader, another tab takes over. */

@@ -27,6 +27,10 @@ export class Activation {
     return this.#builtIns?.get(name) ?? findMethod(this.#methods, name, operation);
   }
 
+  isBuiltIn(name: string): boolean {
+    return this.#builtIns?.has(name) ?? false;
+  }
+
   /** Whether a method has been so consistently quick that finished replies may wait for it. */
   isQuick(name: string): boolean {
     // A delegate's methods cannot block this thread.

@@ -38,7 +38,7 @@ export async function readTopic(
    */
   let logged: string | undefined;
   const report = (cause: unknown): void => {
-    const error = resourceError(route.name, cause);
+    const error = resourceError(route, cause);
     if (listener.onError) listener.onError(error);
     else if (error.message !== logged) console.warn('[doyen]', error);
     logged = error.message;

@@ -26,6 +26,11 @@ export function inWorker<Exposed extends (context: never) => unknown>(
   checkValue('create', create, CREATE, 'inWorker()');
   let hasFailed = false;
   const factory = async (context: HostContext): Promise<WorkerHost> => {
+    if ('isExtra' in context) {
+      const message = 'sharedFeed() does not support inWorker(). Connect in the page instead.';
+      throw new DoyenError('unsupported', message);
+    }
+
     const host = new WorkerHost(start(create, context), context);
     // A slow download looks the same as a missing `expose()`, so later attempts allow more time.
     const timeoutMs = context.openTimeoutMs * LOAD_FACTOR * (hasFailed ? 2 : 1);

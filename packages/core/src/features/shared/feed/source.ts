@@ -1,0 +1,85 @@
+import { checkValue } from '../../../base/validation.ts';
+import { cloneValue } from '../../service/delegate.ts';
+import { entryOf, type Reader } from '../reader.ts';
+import { isCursor, OPTIONAL_CURSOR } from './cursor.ts';
+import type { EventLog } from './event-log.ts';
+import type { FeedItem } from './messages.ts';
+import type { FeedContext } from './types.ts';
+
+export interface SourceOwner {
+  /** A source has appended an event to its log. */
+  onAppend(): void;
+  /** A source has passed on an event without a cursor. */
+  onEphemeral(source: Source, event: unknown): void;
+  /** Logs a mistake in the application's code, once. */
+  warn(message: string): void;
+}
+
+/**
+ * A connection's log, and the listeners that read from it.
+ *
+ * Every reader has been sent exactly the events up to `log.head`. That is why readers can move
+ * together to any other source whose log has that cursor, without a loss or a repeat.
+ */
+export class Source {
+  readonly log: EventLog;
+  readonly readers = new Set<Reader<FeedItem>>();
+  readonly #owner: SourceOwner;
+
+  constructor(log: EventLog, owner: SourceOwner) {
+    this.log = log;
+    this.#owner = owner;
+  }
+
+  /** Adds a reader that stands at one of the log's cursors, and sends it what follows. */
+  add(reader: Reader<FeedItem>, cursor: string | undefined): void {
+    for (const entry of this.log.after(cursor)) reader.push(entry);
+    this.readers.add(reader);
+  }
+
+  /** Sends an item to the current readers, without keeping it for later ones. */
+  broadcast(item: FeedItem): void {
+    const entry = entryOf(item);
+    for (const reader of this.readers) reader.push(entry);
+  }
+
+  /** Returns the `emit()` of a connection that continues the log until `signal` aborts. */
+  createEmit(signal: AbortSignal): FeedContext['emit'] {
+    // The cursor of this connection's previous event, unless that event was dropped. It tells a
+    // batch that shares a cursor (1, 2, 2) from a server that repeats itself (1, 2, 1, 2).
+    let previous: string | undefined;
+
+    return (...args) => {
+      if (signal.aborted) return;
+
+      const [original, given] = args;
+      checkValue('cursor', given, OPTIONAL_CURSOR, 'emit()');
+      if (args.length < 2) this.#owner.warn(MISSING_CURSOR);
+      const event = cloneValue(original, 'emit()', 'event');
+
+      if (!isCursor(given)) {
+        this.broadcast({ type: 'event', event, cursor: this.log.head });
+        this.#owner.onEphemeral(this, event);
+        return;
+      }
+
+      const cursor = String(given);
+      if (cursor === previous) this.#owner.warn(SHARED_CURSOR);
+      const isRepeat = cursor !== previous && this.log.has(cursor);
+      previous = isRepeat ? undefined : cursor;
+      if (!isRepeat) this.#append({ type: 'event', event, cursor });
+    };
+  }
+
+  #append(item: FeedItem): void {
+    const entry = entryOf(item);
+    this.log.append(entry);
+    for (const reader of this.readers) reader.push(entry);
+    this.#owner.onAppend();
+  }
+}
+
+const MISSING_CURSOR =
+  "emit() was called without a cursor, so a tab can miss the event. Pass the event's id as the second argument, or undefined if the server does not replay it.";
+const SHARED_CURSOR =
+  'two events in a row had the same cursor, so a tab can miss the second. Emit them as one array.';

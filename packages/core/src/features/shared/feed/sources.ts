@@ -1,0 +1,149 @@
+import { entryOf, Reader } from '../reader.ts';
+import type { EventLog } from './event-log.ts';
+import { type ExtraOwner, ExtraSource, type FeedRun } from './extra-source.ts';
+import type { FeedItem } from './messages.ts';
+import { Source } from './source.ts';
+
+/**
+ * One main connection's source, and the extra ones beside it. This moves listeners toward the main
+ * source, and decides which extra sources need a connection (H21f, H21g).
+ */
+export class Sources implements ExtraOwner {
+  readonly main: Source;
+  readonly warn: (message: string) => void;
+  readonly #run: FeedRun;
+  /** Oldest first. None of them is closed. */
+  #extras: ExtraSource[] = [];
+  #isReviewScheduled = false;
+
+  constructor(log: EventLog, run: FeedRun, warn: (message: string) => void) {
+    this.main = new Source(log, this);
+    this.warn = warn;
+    this.#run = run;
+
+    const { signal } = run.context;
+    signal.addEventListener('abort', () => {
+      for (const extra of this.#extras) extra.close(signal.reason);
+    });
+  }
+
+  /** Creates the stream of a listener that stands at `cursor`. It belongs to no source yet. */
+  createReader(cursor: string | undefined): Reader<FeedItem> {
+    const reader: Reader<FeedItem> = new Reader({
+      onCaughtUp: () => reader.push(entryOf({ type: 'overflow' })),
+      onClose: () => {
+        for (const source of this.#all) source.readers.delete(reader);
+        this.#scheduleReview();
+      },
+    });
+    reader.push(entryOf({ type: 'start', cursor }));
+    return reader;
+  }
+
+  /** Gives a reader a source of its own, which the next review merges into another if it can. */
+  addExtra(reader: Reader<FeedItem>, cursor: string, { isSuspect }: { isSuspect: boolean }): void {
+    const extra = new ExtraSource(cursor, this.#run, this);
+    extra.isSuspect = isSuspect;
+    extra.add(reader, cursor);
+    this.#extras.push(extra);
+    this.#scheduleReview();
+  }
+
+  onAppend(): void {
+    // A cursor that new events still do not reach may come from a log that has been reset. Its
+    // listener would silently wait out the new log's first events, so the server has to judge it.
+    for (const extra of this.#extras) {
+      if (this.#run.clock.now() - extra.createdAt >= MAX_WAIT_MS) extra.isSuspect = true;
+    }
+    this.#scheduleReview();
+  }
+
+  /** On a quiet feed, a listener can wait ahead of the main connection for hours. */
+  onEphemeral(source: Source, event: unknown): void {
+    if (source !== this.main) return;
+    for (const extra of this.#extras) {
+      if (extra.isPending) extra.broadcast({ type: 'event', event, cursor: extra.log.head });
+    }
+  }
+
+  onExtraEnd(): void {
+    this.#extras = this.#extras.filter(({ status }) => status !== 'closed');
+    this.#scheduleReview();
+  }
+
+  get #all(): Source[] {
+    return [this.main, ...this.#extras];
+  }
+
+  /**
+   * The review waits for a microtask. Inside `emit()`, it could close a connection halfway through
+   * a message whose events share a cursor, and that connection's listeners would lose the rest.
+   */
+  #scheduleReview(): void {
+    if (this.#isReviewScheduled) return;
+    this.#isReviewScheduled = true;
+    queueMicrotask(() => {
+      this.#isReviewScheduled = false;
+      this.#review();
+    });
+  }
+
+  #review(): void {
+    // Pending sources merge first, because they may need the log of one that is about to close.
+    // Among them the newest goes first, or each new listener at a cursor would restart its wait.
+    const pending = this.#extras.filter(({ isPending }) => isPending).reverse();
+    const started = this.#extras.filter(({ isPending }) => !isPending);
+    for (const extra of [...pending, ...started]) {
+      if (extra.readers.size === 0 || this.#tryMerge(extra)) extra.close();
+    }
+
+    // Connections are staggered, because one replay often passes the cursors of the others.
+    let delayMs = 0;
+    for (const extra of this.#extras.filter(({ isPending }) => isPending)) {
+      if (this.#canWait(extra)) {
+        extra.unschedule();
+      } else {
+        delayMs += GRACE_MS;
+        extra.schedule(delayMs);
+      }
+    }
+
+    for (const { log } of this.#all) log.trim();
+  }
+
+  /** Moves the readers of `extra` to a source that has reached their cursor, if there is one. */
+  #tryMerge(extra: ExtraSource): boolean {
+    for (const target of this.#all) {
+      const cursor = target === extra ? undefined : meetingPoint(extra, target.log);
+      if (cursor === undefined) continue;
+
+      for (const reader of extra.readers) target.add(reader, cursor);
+      return true;
+    }
+    return false;
+  }
+
+  /** Whether a working source is behind `extra`, and will therefore pass its cursor. */
+  #canWait(extra: ExtraSource): boolean {
+    if (extra.isSuspect) return false;
+    const others = this.#extras.filter((other) => other !== extra && other.status !== 'failed');
+    return [this.main, ...others].some(({ log }) => extra.isBefore(log.head, extra.start));
+  }
+}
+
+/** The cursor in `log` from which the readers of `extra` can continue. */
+function meetingPoint(extra: ExtraSource, log: EventLog): string | undefined {
+  const { head } = extra.log;
+  if (log.has(head)) return head;
+
+  // Only a snapshot's cursor can lie between two events, so `compare` is not used for any other.
+  return head === extra.start ? log.findPreceding(head, extra.isBefore) : undefined;
+}
+
+/**
+ * How long an extra source waits before it connects. A new snapshot often includes an event that is
+ * still on its way over the main connection.
+ */
+const GRACE_MS = 100;
+/** How long events may precede a waiting cursor before the server is asked about it. */
+const MAX_WAIT_MS = 5000;
