@@ -28,14 +28,20 @@ describe.each([1, 2, 3, 4, 5])('under steady traffic (seed %i)', (seed) => {
     ['its connection drops', ({ context }) => context().fail(new Error('Dropped'))],
     ['it leaves', ({ sim, leader }) => sim.leave(leader())],
     ['it hands over', (feed) => feed.sim.node(feed.leader()).leadership.transfer(feed.follower)],
-  ])('H14: no event is lost or repeated, and there is no gap, when %s', async (_, disturb) => {
-    const feed = await setUp(seed);
-    await feed.traffic(200);
-    disturb(feed);
-    await feed.traffic(2000);
-    await feed.sim.run(100);
-    for (const id of feed.sim.running) expect(feed.heard(id)).toEqual(upTo(feed.server.sent));
-  });
+  ])(
+    'H14, H18: no event is lost or repeated, and there is one gap, when %s',
+    async (_, disturb) => {
+      const feed = await setUp(seed);
+      await feed.traffic(200);
+      disturb(feed);
+      await feed.traffic(2000);
+      await feed.sim.run(100);
+      for (const heard of feed.sim.running.map(feed.heard)) {
+        expect(heard.filter((it) => it === 'gap')).toHaveLength(1);
+        expect(heard.filter((it) => it !== 'gap')).toEqual(upTo(feed.server.sent));
+      }
+    },
+  );
 
   it.each(['crash', 'pause'] as const)(
     'H14a, H15: after a %s, there is one gap, and the next leader resumes from the cursor',
@@ -226,7 +232,7 @@ it('H15: a blocked tab that has missed a whole term gets a gap when it takes ove
   sim.leave('brief');
   sim.resume(follower);
   await sim.run(5000);
-  expect([heard('brief'), heard(follower)[0]]).toEqual([[1, 2], 'gap']);
+  expect([heard('brief'), heard(follower)[0]]).toEqual([['gap', 1, 2], 'gap']);
 });
 
 it('H14: a tab that opens later gets neither earlier events nor a gap', async () => {

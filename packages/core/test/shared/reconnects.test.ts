@@ -5,14 +5,13 @@ import { fakeTabsAndTime } from './fake-time.ts';
 /** A connection that takes a second to open. Another tab leads. */
 async function setUp() {
   const time = fakeTabsAndTime();
-  const server = { isDown: false, replays: false };
+  const server = { isDown: false };
   const runs: SharedContext[] = [];
   const log: string[] = [];
   const feed = shared(crypto.randomUUID(), async (context: SharedContext) => {
     runs.push(context);
     await context.sleep(1000);
     if (server.isDown) return context.fail(new Error('Refused'));
-    if (server.replays) context.resumed();
     log.push('up');
   });
   const page = time.tabs.open();
@@ -43,26 +42,6 @@ describe('a reconnect', () => {
       expect(log).toEqual(['up', 'up', 'gap']);
     },
   );
-
-  it.each(['drops', 'closes'] as const)(
-    'H18: after the leader %s, is no gap with resumed()',
-    async (fault) => {
-      const { server, log, breaks, pass } = await setUp();
-      server.replays = true;
-      breaks[fault]();
-      await pass(5000);
-      expect(log).toEqual(['up', 'up']);
-    },
-  );
-
-  it('H18: ignores resumed() from a run that has ended', async () => {
-    const { first, log, breaks, pass } = await setUp();
-    breaks.drops();
-    await pass(1000);
-    first.resumed();
-    await pass(5000);
-    expect(log).toEqual(['up', 'up', 'gap']);
-  });
 });
 
 describe('watchdog()', () => {

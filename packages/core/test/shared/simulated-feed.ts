@@ -43,7 +43,6 @@ export function simulateFeed(options: Partial<SimulateOptions> = {}) {
       }
     };
     contexts.set(node.id, context);
-    context.resumed();
     onConnect(node.id);
     onContext(node, context);
     read();
@@ -96,7 +95,7 @@ export function simulateFeed(options: Partial<SimulateOptions> = {}) {
 
 export const upTo = (length: number): number[] => Array.from({ length }, (_, index) => index + 1);
 
-const DEFINITION: Omit<Definition, 'factory'> = {
+export const DEFINITION: Omit<Definition, 'factory'> = {
   name: 'feed',
   initial: 0,
   idempotent: [],

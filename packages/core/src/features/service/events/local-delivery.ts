@@ -3,9 +3,8 @@ import type { Context } from '../context.ts';
 /**
  * Keeps a leader's own listeners waiting until its events have left for the other members.
  *
- * A listener can block the page. If it did so before the event and its cursor had left, no other
- * tab would get the event from this leader, and this one would get it again from its successor
- * (H14b).
+ * A listener can be slow, or block the page. If it ran before the event had left, every other tab
+ * would wait for it, or never get the event from this leader (H14b).
  */
 export class LocalDelivery {
   readonly #context: Context;

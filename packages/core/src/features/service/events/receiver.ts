@@ -19,8 +19,6 @@ export class EventReceiver {
    * heard.
    */
   #position: Position = [0, 0];
-  /** When the leader said that `#position` is the end of its term, if it has. */
-  #endedAt: number | undefined;
   #isNewcomer: boolean;
   #isFrozen = false;
 
@@ -36,15 +34,6 @@ export class EventReceiver {
     return this.#position[0] > 0;
   }
 
-  /** Where the previous term ended, or `null` if this node cannot be sure. */
-  get finalPosition(): Position | null {
-    if (this.#endedAt === undefined) return null;
-    // An end of a term that was read after a stall may be hours old. A tab that opened meanwhile
-    // never heard from this one, so it could have led without sending it anything.
-    const { resumedAt = -Infinity } = this.#context.engine;
-    return resumedAt < this.#endedAt - CATCH_UP_MS ? this.#position : null;
-  }
-
   /** Reports a freeze as a gap: a browser need not keep the messages to a frozen page. */
   review(): void {
     const wasFrozen = this.#isFrozen;
@@ -58,21 +47,14 @@ export class EventReceiver {
     if (epoch < this.#position[0] || epoch > this.#context.engine.epoch) return;
     const hasGap = !this.#isNewcomer && !this.#isNext(message);
     this.#position = message.position;
-    const isFinal = message.type === 'emitted' && message.isFinal;
-    this.#endedAt = isFinal ? this.#context.engine.host.now() : undefined;
     this.#isNewcomer = false;
     if (hasGap) this.#listener.onGap();
     if (message.type === 'event') this.#deliver(message);
   }
 
-  #isNext(message: EventMessage): boolean {
-    const [epoch, count] = message.position;
-    if (message.type === 'event') return this.#isAt([epoch, count - 1]);
-    return this.#isAt(message.position) || (count === 0 && this.#isAt(message.previous));
-  }
-
-  #isAt(position: Position | null): boolean {
-    return position?.[0] === this.#position[0] && position[1] === this.#position[1];
+  #isNext({ type, position: [epoch, count] }: EventMessage): boolean {
+    const countBefore = type === 'event' ? count - 1 : count;
+    return epoch === this.#position[0] && countBefore === this.#position[1];
   }
 
   #deliver({ payload }: EventMessage & { type: 'event' }): void {
@@ -86,6 +68,3 @@ export class EventReceiver {
     this.#listener.onEvent(event);
   }
 }
-
-/** Longer than a page takes to read the messages that were queued during a stall. */
-const CATCH_UP_MS = 3000;

@@ -88,8 +88,6 @@ export type WorkerMessage =
   /** Nothing will start any more. The reason follows. */
   | { type: 'stopped' }
   | { type: 'publish' | 'emit'; value: unknown }
-  /** The factory has called `resumed()`. */
-  | { type: 'resumed' }
   /** Events were dropped because the page had fallen behind. */
   | { type: 'gap' }
   /**

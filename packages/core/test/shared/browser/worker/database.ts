@@ -45,9 +45,8 @@ function rowsOf(count: number): { id: number; name: string }[] {
 }
 
 export default expose(async (context: SharedContext<number>) => {
-  const { key, previous, publish, emit, fail, resumed, watchdog, onTopic } = context;
-  if (key !== 'silent') resumed();
-  else if (previous === 0) {
+  const { key, previous, publish, emit, fail, watchdog, onTopic } = context;
+  if (key === 'silent' && previous === 0) {
     publish(1);
     watchdog(300);
   }

@@ -153,7 +153,7 @@ describe.runIf(process.platform === 'linux').each([
       .toEqual(['open', 'unsubscribed-30000', 'unsubscribed-1000000000']);
   });
 
-  it('H14, H15: events reach every tab, and with resumed() only a terminated worker is a gap', async () => {
+  it('H14, H15: events reach every tab, and each new worker is one gap', async () => {
     const leader = await open('events');
     const caller = await open('events');
     const heard = () => expect.poll(() => caller.evaluate(() => page.heard), EVENTUALLY);
@@ -162,10 +162,10 @@ describe.runIf(process.platform === 'linux').each([
     });
     await caller.evaluate(() => page.db.api.flood({ count: 2, length: 0 }));
     await caller.evaluate(() => page.settle(page.db.api.fail()));
-    await heard().toEqual(['1', '2', 'hello']);
-    expect(await leader.evaluate(() => page.heard)).toEqual(['hello', '1', '2', 'hello']);
+    await heard().toEqual(['1', '2', 'gap', 'hello']);
+    expect(await leader.evaluate(() => page.heard)).toEqual(['hello', '1', '2', 'gap', 'hello']);
     await leader.close();
-    await heard().toEqual(['1', '2', 'hello', 'gap', 'hello']);
+    await heard().toEqual(['1', '2', 'gap', 'hello', 'gap', 'hello']);
   });
 
   it('H18, H19: a watchdog replaces a silent worker, which is a gap', async () => {
