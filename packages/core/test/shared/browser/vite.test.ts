@@ -166,3 +166,36 @@ it("the guide's chat escapes its key and keeps its messages across a reconnect",
   await tab.dispatchEvent('body', 'click');
   await output(tab).toEqual([greeting, 'Hello', 'gap', greeting]);
 });
+
+it("the guide's watchMessages() keeps what arrives during a fetch, and retries a failed one", async () => {
+  const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
+  onTestFinished(() => server.close());
+  await once(server, 'listening');
+  const chat = readSnippet('docs/guide/websocket.md', "shared('chat'")
+    .replace('wss://example.com', `ws://127.0.0.1:${(server.address() as AddressInfo).port}`)
+    .replace(/const stop = .*/s, '');
+  const messages = readSnippet('docs/guide/websocket.md', 'watchMessages').replace(/import .*/, '');
+  await write(
+    'messages.ts',
+    `${chat}${messages}
+    globalThis.fetches = [];
+    const fetchMessages = () => new Promise((resolve, reject) => fetches.push({ resolve, reject }));
+    watchMessages('ada', (list) => (globalThis.ids = list.map(({ id }) => id)));`,
+  );
+  const tab = await open('messages.ts');
+  const read = (name: string) =>
+    expect.poll(() => tab.evaluate(`globalThis.${name}`), { timeout: 20_000 });
+
+  await read('fetches?.length').toBe(1);
+  for (const socket of server.clients) socket.send('{ "id": 2 }');
+  await read('ids').toEqual([2]);
+  await tab.evaluate('fetches[0].resolve([{ id: 1 }])');
+  await read('ids').toEqual([1, 2]);
+
+  for (const socket of server.clients) socket.close();
+  await read('fetches.length').toBe(2);
+  await tab.evaluate('fetches[1].reject(new Error("Offline"))');
+  await read('fetches.length').toBe(3);
+  await tab.evaluate('fetches[2].resolve([{ id: 1 }, { id: 2 }, { id: 3 }])');
+  await read('ids').toEqual([1, 2, 3]);
+});
