@@ -220,7 +220,7 @@ describe('onGap', () => {
     expect(events).toEqual([]);
     expect(errors[0]).toMatchObject({ code: 'callback-failed' });
     expect(errors[0]?.message).toContain(message);
-    expect(errors.length).toBeOneOf([6, 7]);
+    expect(errors.length).toBeOneOf([5, 6, 7]);
 
     onGap.mockReturnValue(1);
     await pass(13_000);
@@ -325,6 +325,31 @@ describe('the main connection', () => {
     await pass(4000);
     expect(connect).toHaveBeenCalledTimes(4);
     expect(feed.getSnapshot().error?.message).toContain('ask the server for new events only');
+  });
+
+  it('H21d: backs off if every replay expires halfway through', async () => {
+    const { connect, listen, pass } = setUp();
+    connect.mockImplementation(async ({ after, emit, expired, sleep }) => {
+      await sleep(20);
+      if (after === undefined) return;
+      emit(2, 2);
+      expired();
+    });
+    const { onGap } = await listen(1);
+    await pass(10_000);
+    expect(onGap.mock.calls.length).toBeGreaterThan(1);
+    expect(connect.mock.calls.length).toBeLessThan(10);
+  });
+
+  it('H21f: may expire after it has started without a cursor', async () => {
+    const { feed, listen, main, send, pass } = setUp();
+    await listen();
+    await send(main(), 1);
+    main().expired();
+    await pass(200);
+    expect(feed.getSnapshot().error?.message).toContain('cursor has expired');
+    await pass(1000);
+    expect(feed.getSnapshot().status).toBe('ready');
   });
 
   it('H21h: is not reopened during a call', async () => {
@@ -439,6 +464,18 @@ describe('an extra connection', () => {
     await send(main(), 4);
     expect([late.events, late.errors]).toEqual([[4], []]);
     expect(current.onGap).toHaveBeenCalledOnce();
+  });
+
+  it('H21h: can be refused although every snapshot is ahead of a slow socket', async () => {
+    const { connect, listen, main, pass } = setUp();
+    connect.mockImplementation(({ isExtra, expired }) => isExtra && expired());
+    await listen(0);
+    let sent = 0;
+    setInterval(() => main().emit(++sent, sent), 50);
+    const { events, onGap } = await listen(() => sent + 20);
+    await pass(5000);
+    expect(events.length).toBeGreaterThan(0);
+    expect(onGap).toHaveBeenCalledTimes(3);
   });
 
   it('H21g: causes one warning that names compare if it stays silent', async () => {

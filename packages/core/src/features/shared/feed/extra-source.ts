@@ -35,6 +35,8 @@ export class ExtraSource extends Source {
   /** The cursor with which its first listener arrived. */
   readonly start: string;
   readonly createdAt: number;
+  /** How long it gives the other connections to reach its cursor. */
+  readonly graceMs: number;
   /**
    * - `waiting`: another connection is expected to pass its cursor.
    * - `scheduled`: it is about to connect.
@@ -43,7 +45,7 @@ export class ExtraSource extends Source {
    */
   status: 'waiting' | 'scheduled' | 'running' | 'failed' | 'closed' = 'waiting';
   /** Whether the cursor may be invalid, so that it must not wait for another connection. */
-  isSuspect = false;
+  isSuspect: boolean;
   readonly #run: FeedRun;
   readonly #owner: ExtraOwner;
   readonly #backoff = new RestartBackoff();
@@ -54,9 +56,15 @@ export class ExtraSource extends Source {
   /** Cancels whichever is pending: the next connection, its deadline or the check for silence. */
   #cancelAlarm: (() => void) | undefined;
 
-  constructor(start: string, run: FeedRun, owner: ExtraOwner) {
+  constructor(
+    { start, graceMs, isSuspect }: Pick<ExtraSource, 'start' | 'graceMs' | 'isSuspect'>,
+    run: FeedRun,
+    owner: ExtraOwner,
+  ) {
     super(new EventLog(start), owner);
     this.start = start;
+    this.graceMs = graceMs;
+    this.isSuspect = isSuspect;
     this.createdAt = run.clock.now();
     this.#run = run;
     this.#owner = owner;

@@ -81,7 +81,7 @@ export class FeedLeader implements FeedService {
 
   /** Like any method, this is called only while the resource is open, so there is a connection. */
   read(input: unknown): Reader<FeedItem> {
-    const { listenerId, after, isRetry } = input as FeedRequest;
+    const { listenerId, after, isRetry, refusals } = input as FeedRequest;
     const { context, sources, earlyListeners } = this.#connection as MainConnection;
     const { main } = sources;
 
@@ -107,7 +107,7 @@ export class FeedLeader implements FeedService {
       this.#log = new EventLog(after);
       context.restart(new DoyenError('service-closed', 'The feed is reopening from a cursor.'));
     } else {
-      sources.addExtra(reader, after, { isSuspect: isRetry });
+      sources.addExtra(reader, after, { isRetry, refusals });
     }
     return reader;
   }
@@ -118,19 +118,16 @@ export class FeedLeader implements FeedService {
   }
 
   #onExpired(context: HostContext, { head }: EventLog, after: string | undefined): void {
+    // Listeners may not have received this connection's events. Unless `after` counts as expired
+    // too, the next connection would start from it again, and end in the same way.
+    const cursors = [after, head].filter((cursor) => cursor !== undefined);
+    this.#expiredCursors = [...this.#expiredCursors, ...cursors].slice(-MAX_EXPIRED_CURSORS);
     this.#log = undefined;
-    if (head !== undefined) {
-      this.#expiredCursors = [...this.#expiredCursors, head].slice(-MAX_EXPIRED_CURSORS);
-    }
 
-    if (after === undefined) {
-      // The next connection makes the same request, so without a backoff this would be a busy loop.
-      const message =
-        'expired() was called although there was no cursor. When after is undefined, ask the server for new events only.';
-      context.fail(new Error(message));
-    } else {
-      context.restart(new DoyenError('service-closed', "The feed's cursor has expired."));
-    }
+    // After a connection without a cursor, the next one makes the same request, so it backs off.
+    const message = head === undefined ? NO_CURSOR : "The feed's cursor has expired.";
+    if (after === undefined) context.fail(new Error(message));
+    else context.restart(new DoyenError('service-closed', message));
   }
 
   #warn(message: string): void {
@@ -141,3 +138,5 @@ export class FeedLeader implements FeedService {
 }
 
 const MAX_EXPIRED_CURSORS = 100;
+const NO_CURSOR =
+  'expired() was called although there was no cursor. When after is undefined, ask the server for new events only.';

@@ -38,8 +38,8 @@ export class FeedListener {
   /** Set from the first stream on, so that the feed stays open during a later snapshot. */
   #release: (() => void) | undefined;
   #isExpired = false;
-  /** The cursor that the server refused last, until the listener advances again. */
-  #refusedCursor: string | undefined;
+  /** The last cursor that was refused, and how many were. Cleared when the listener advances. */
+  #refused: { readonly cursor: string | undefined; readonly count: number } | undefined;
   #loadedAt = 0;
   /** The last error's message. A failure that repeats every 10 s would flood the console. */
   #logged: string | undefined;
@@ -67,7 +67,7 @@ export class FeedListener {
   #startOver(): void {
     const previous = this.#controller;
     this.cursor = undefined;
-    this.#refusedCursor = undefined;
+    this.#refused = undefined;
     this.#isExpired = true;
     this.#controller = new AbortController();
     this.#start();
@@ -78,15 +78,12 @@ export class FeedListener {
     while (!signal.aborted) {
       try {
         if (this.cursor === undefined) await this.#load(signal);
-        await this.#read(signal);
+        if ((await this.#read(signal)) === 'expired') await this.#onExpired(signal);
       } catch (error) {
         if (signal.aborted) return;
         // The node leaves only when the page unloads, which is not worth an error on every reload.
         if (Object(error).code !== 'left') this.#report(error);
-
-        // The sleep rejects only if the signal has aborted, which ends the loop.
-        const delayMs = this.#backoff.nextDelayMs(this.#clock.random());
-        await sleep(this.#clock, delayMs, signal).catch(() => undefined);
+        await this.#backOff(signal);
       }
     }
   }
@@ -113,27 +110,26 @@ export class FeedListener {
   }
 
   /** Delivers events, across reconnects and failovers, until the leader cannot continue. */
-  async #read(signal: AbortSignal): Promise<void> {
+  async #read(signal: AbortSignal): Promise<'expired' | 'overflow' | 'ended'> {
     signal.throwIfAborted();
     this.#release ??= this.#resource.retain();
 
     for await (const items of this.#openStream(signal)) {
       for (const item of items) {
-        if (signal.aborted || item.type === 'overflow') return;
-        if (item.type === 'expired') {
-          this.#onExpired();
-          return;
-        }
+        signal.throwIfAborted();
+        if (item.type === 'expired' || item.type === 'overflow') return item.type;
         this.#deliver(item);
       }
     }
+    return 'ended';
   }
 
   #openStream(signal: AbortSignal): AsyncIterable<FeedItem[]> {
     const requestFrom = (after: string | undefined): FeedRequest => ({
       listenerId: this.id,
       after,
-      isRetry: after !== undefined && after === this.#refusedCursor,
+      isRetry: after !== undefined && after === this.#refused?.cursor,
+      refusals: this.#refused?.count ?? 0,
     });
     // Items may have arrived that are not delivered yet. Resuming from `cursor` would repeat them.
     const resume = (items: FeedItem[]) => requestFrom(items.at(-1)?.cursor);
@@ -147,9 +143,8 @@ export class FeedListener {
   #deliver(item: FeedItem): void {
     if (item.cursor !== this.cursor) {
       this.cursor = item.cursor;
-      this.#refusedCursor = undefined;
+      this.#refused = undefined;
       this.#logged = undefined;
-      this.#backoff.reset();
     }
 
     const { onEvent } = this.#callbacks;
@@ -157,20 +152,32 @@ export class FeedListener {
     else if (item.type === 'error') this.#report(fromPostedError(item.error, 'listen()'));
   }
 
-  /** @throws if a new snapshot has not helped, so that the next one waits for the backoff. */
-  #onExpired(): void {
+  /** @throws if a new snapshot has not helped. */
+  async #onExpired(signal: AbortSignal): Promise<void> {
     const { cursor } = this;
-    const isFresh = this.#clock.wallNow() - this.#loadedAt < FRESH_MS;
-    const isRefusedAgain = this.#refusedCursor !== undefined && isFresh;
+    const previous = this.#refused;
+    const wasExpired = this.#isExpired;
+    const count = previous?.count ?? 0;
     this.cursor = undefined;
-    this.#refusedCursor = cursor;
+    this.#refused = { cursor, count: cursor === previous?.cursor ? count : count + 1 };
     this.#isExpired = true;
 
-    if (isRefusedAgain) {
+    const ageMs = this.#clock.wallNow() - this.#loadedAt;
+    if (previous && ageMs < FRESH_MS) {
       throw this.#gapError(
-        `returned the cursor ${formatValue(cursor)}, which the server has refused too. When isExpired is true, fetch a new snapshot and bypass any cache.`,
+        `returned the cursor ${formatValue(cursor)}, and expired() was called for it too. When isExpired is true, bypass any cache, and return the cursor of the last event.`,
       );
     }
+
+    // A server that gives up halfway through every replay must not get a stream of snapshots.
+    const wasStable = this.#backoff.onRunEnded(ageMs);
+    if (wasExpired && !wasStable) await this.#backOff(signal);
+  }
+
+  /** Ends early, without an error, when `signal` aborts. */
+  #backOff(signal: AbortSignal): Promise<void> {
+    const delayMs = this.#backoff.nextDelayMs(this.#clock.random());
+    return sleep(this.#clock, delayMs, signal).catch(() => undefined);
   }
 
   #gapError(problem: string, options?: ErrorOptions): DoyenError {

@@ -7,6 +7,8 @@ export interface FeedRequest {
   readonly after: string | undefined;
   /** Whether a new snapshot has the cursor that was just refused, so the server is asked again. */
   readonly isRetry: boolean;
+  /** How many different cursors of this listener have been refused since it last advanced. */
+  readonly refusals: number;
 }
 
 /**

@@ -1,7 +1,7 @@
 import { entryOf, Reader } from '../reader.ts';
 import type { EventLog } from './event-log.ts';
 import { type ExtraOwner, ExtraSource, type FeedRun } from './extra-source.ts';
-import type { FeedItem } from './messages.ts';
+import type { FeedItem, FeedRequest } from './messages.ts';
 import { Source } from './source.ts';
 
 /**
@@ -41,9 +41,15 @@ export class Sources implements ExtraOwner {
   }
 
   /** Gives a reader a source of its own, which the next review merges into another if it can. */
-  addExtra(reader: Reader<FeedItem>, cursor: string, { isSuspect }: { isSuspect: boolean }): void {
-    const extra = new ExtraSource(cursor, this.#run, this);
-    extra.isSuspect = isSuspect;
+  addExtra(
+    reader: Reader<FeedItem>,
+    cursor: string,
+    { isRetry, refusals }: Pick<FeedRequest, 'isRetry' | 'refusals'>,
+  ): void {
+    // If the application refuses extra connections and the main one lags, every new snapshot is
+    // ahead of it. With a fixed grace period, the listener would load snapshots forever.
+    const graceMs = Math.min(GRACE_MS * 4 ** refusals, MAX_WAIT_MS);
+    const extra = new ExtraSource({ start: cursor, graceMs, isSuspect: isRetry }, this.#run, this);
     extra.add(reader, cursor);
     this.#extras.push(extra);
     this.#scheduleReview();
@@ -98,13 +104,13 @@ export class Sources implements ExtraOwner {
     }
 
     // Connections are staggered, because one replay often passes the cursors of the others.
-    let delayMs = 0;
+    let staggerMs = 0;
     for (const extra of this.#extras.filter(({ isPending }) => isPending)) {
       if (this.#canWait(extra)) {
         extra.unschedule();
       } else {
-        delayMs += GRACE_MS;
-        extra.schedule(delayMs);
+        extra.schedule(extra.graceMs + staggerMs);
+        staggerMs += GRACE_MS;
       }
     }
 

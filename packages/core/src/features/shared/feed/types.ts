@@ -25,7 +25,8 @@ export interface FeedContext<Event = unknown>
    * `after` or another recent cursor is dropped.
    *
    * @param cursor - Where to resume after this event. Pass `undefined` or `''` for an event that
-   * the server does not replay, such as "is typing". It reaches only connected listeners.
+   * the server does not replay, such as "is typing". It reaches only connected listeners, and none
+   * before `connect` has resolved.
    * @throws TypeError if the event is not structured-cloneable, or the cursor is not a string or
    * a finite number.
    */
