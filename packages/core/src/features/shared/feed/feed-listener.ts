@@ -165,7 +165,7 @@ export class FeedListener {
     const ageMs = this.#clock.wallNow() - this.#loadedAt;
     if (previous && ageMs < FRESH_MS) {
       throw this.#gapError(
-        `returned the cursor ${formatValue(cursor)}, and expired() was called for it too. When isExpired is true, bypass any cache, and return the cursor of the last event.`,
+        `returned the cursor ${formatValue(cursor)}, and expired() was called for it too. Return the current position of the server's log, and bypass any cache or saved copy when isExpired is true.`,
       );
     }
 
