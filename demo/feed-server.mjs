@@ -1,16 +1,19 @@
 // The first page's server: an ordinary feed of numbered orders that knows nothing about Doyen.
 //
 //   WebSocket /feed/socket?after=ID   replays the orders after ID, then sends each new one
-//   GET       /feed/orders?after=ID   returns the orders after ID
+//   GET       /feed/snapshot          returns the latest orders and their cursor
 //   GET       /feed/status?browser=B  lists that browser's open sockets
-//   POST      /feed/restart           drops every socket, and refuses requests for a while
+//   POST      /feed/restart           goes down for a while, which expires every cursor
 import { WebSocket, WebSocketServer } from 'ws';
 import { isOfThisSite, refuse } from './upgrade.mjs';
 
 const INTERVAL_MS = 500;
 const RESTART_MS = 2_000;
-/** One hour's worth. A client that was away for longer misses the older ones. */
+/** One hour's worth. A client that was away for longer needs a new snapshot. */
 const MAX_REPLAY = 3_600_000 / INTERVAL_MS;
+/** The close code for a cursor that cannot be replayed from, modeled on HTTP's 410 Gone. */
+const EXPIRED = 4410;
+const SNAPSHOT_LENGTH = 12;
 const MAX_SOCKETS = 256;
 /** Several full replays. */
 const MAX_BUFFERED_BYTES = 1024 * 1024;
@@ -18,10 +21,12 @@ const ITEMS = ['Espresso', 'Bagel', 'Green tea', 'Muffin', 'Latte', 'Croissant',
 
 export class FeedServer {
   /**
-   * An order follows from its ID, and the first ID from the clock, so the history needs no storage
-   * and survives a restart of the process.
+   * An order follows from its ID, and the first ID from the clock, so the orders need no storage,
+   * and a new process never reuses an ID.
    */
   #lastId = Math.floor(Date.now() / INTERVAL_MS);
+  /** Like a server whose replay log is in memory, it replays nothing from before it started. */
+  #idAtStart = this.#lastId;
   #ticker = setInterval(() => this.#addOrder(), INTERVAL_MS);
   /** @type {NodeJS.Timeout | undefined} Set while the server is restarting. */
   #restartTimer;
@@ -85,8 +90,8 @@ export class FeedServer {
     switch (`${request.method} ${route}`) {
       case 'GET status':
         return [200, { isRestarting, sockets: this.sockets(query.get('browser')) }];
-      case 'GET orders':
-        return isRestarting ? [503] : [200, this.#missedOrders(query)];
+      case 'GET snapshot':
+        return isRestarting ? [503] : [200, this.#snapshot()];
       case 'POST restart':
         if (!isOfThisSite(request)) return [403];
         this.#restart();
@@ -101,21 +106,31 @@ export class FeedServer {
    * @param {URLSearchParams} query
    */
   #serve(client, query) {
-    this.#clients.set(client, query);
-    client.on('close', () => this.#clients.delete(client));
     // The socket closes itself. A malformed frame must not crash the process.
     client.on('error', () => undefined);
-    for (const order of this.#missedOrders(query)) client.send(JSON.stringify(order));
+    client.on('close', () => this.#clients.delete(client));
+    this.#clients.set(client, query);
+
+    // A client without a cursor starts with the next order.
+    const after = Number(query.get('after') || this.#lastId);
+    if (!this.#canReplay(after)) {
+      client.close(EXPIRED);
+      return;
+    }
+
+    for (let id = after + 1; id <= this.#lastId; id++) client.send(JSON.stringify(orderOf(id)));
   }
 
-  /**
-   * A client without a cursor starts with the next order.
-   * @param {URLSearchParams} query
-   */
-  #missedOrders(query) {
-    const after = Math.floor(Number(query.get('after'))) || this.#lastId;
-    const length = Math.min(this.#lastId - after, MAX_REPLAY);
-    return Array.from({ length }, (_, index) => orderOf(this.#lastId - length + index + 1));
+  /** @param {number} after */
+  #canReplay(after) {
+    const oldest = Math.max(this.#idAtStart, this.#lastId - MAX_REPLAY);
+    return Number.isInteger(after) && after >= oldest && after <= this.#lastId;
+  }
+
+  #snapshot() {
+    const cursor = this.#lastId;
+    const orders = Array.from({ length: SNAPSHOT_LENGTH }, (_, age) => orderOf(cursor - age));
+    return { orders, cursor };
   }
 
   /** Also runs during a restart, so that clients have something to catch up on. */
@@ -130,6 +145,7 @@ export class FeedServer {
   #restart() {
     this.#restartTimer ??= setTimeout(() => {
       this.#restartTimer = undefined;
+      this.#idAtStart = this.#lastId;
     }, RESTART_MS);
     this.#dropClients();
   }

@@ -14,9 +14,9 @@ async function run(script, ...args) {
   if (code !== 0) throw new Error('The demo could not be built. See the errors above.');
 }
 
-/** Crashes the leader once the feeds are full, and waits for its successor's socket. */
+/** Crashes the leader once it has received ten orders, and waits for its successor's socket. */
 async function stageFailover(page) {
-  await page.locator('[data-role=leader] .orders li').nth(10).waitFor();
+  await page.locator('[data-role=leader] .received', { hasText: /\d\d/ }).waitFor();
   await page.getByRole('button', { name: 'Crash leader' }).click();
   await page.getByText('took over').waitFor();
   await page.locator('#lines .live').waitFor();

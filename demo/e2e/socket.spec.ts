@@ -7,8 +7,8 @@ import { expectAccessible } from './accessibility.ts';
 const BUTTONS = ['Close leader', 'Crash leader', 'Hang leader', 'Restart server'];
 
 declare global {
-  /** The order IDs that each worker has rendered, recorded without the page's help. */
-  var rendered: number[][];
+  /** Each worker's snapshots and the order IDs after each, recorded without the page's help. */
+  var rendered: { cursor: number; ids: number[] }[][];
 }
 
 // Each test has its own server, so that every socket on it is the test's.
@@ -45,7 +45,8 @@ test('every member gets every order through all four buttons', async ({
     await expect(page.locator('#headline')).toHaveText(news);
     if (verb === 'hung') {
       await expect(page.locator('#socket-count')).toHaveText('2');
-      expect(socketOwners(demo)).toEqual([leader, expect.any(String)]);
+      // A member that is one order apart from the new leader briefly has an extra socket.
+      await expect.poll(() => socketOwners(demo)).toEqual([leader, expect.any(String)]);
       await expect(page.locator('#lines .stale')).toHaveCount(1);
     }
     expect(await overflow(page)).toBe(0);
@@ -55,13 +56,43 @@ test('every member gets every order through all four buttons', async ({
     await expect(page.getByRole('button', { name: button })).toBeFocused();
   }
 
+  // Three workers at the start, and one each after the close and the crash. A needless snapshot
+  // could hide missed orders.
+  expect(await snapshotCounts(page)).toEqual([1, 1, 1, 1, 1]);
+
   await page.getByRole('button', { name: 'Restart server' }).click();
   await expect(page.locator('#socket-count')).toHaveText('0');
   expect(socketOwners(demo)).toEqual([]);
   await expect(page.locator('#headline')).toContainText(`${leader} was back in`);
   expect(await expectHealthy(demo, page)).toBe(leader);
-  // Three at the start, and one each after the close and the crash.
-  expect(await page.evaluate(() => rendered.length)).toBe(5);
+  expect(await snapshotCounts(page)).toEqual([1, 1, 2, 2, 2]);
+});
+
+test('a member whose snapshot fails and then arrives late misses no order', async ({
+  page,
+  context,
+  server: { demo },
+}) => {
+  await page.goto(`http://localhost:${demo.port}/`);
+  await expectHealthy(demo, page);
+
+  let requests = 0;
+  await context.route('**/feed/snapshot', async (route) => {
+    if (++requests === 1) {
+      await route.fulfill({ status: 503 });
+      return;
+    }
+
+    const response = await route.fetch();
+    const { cursor } = await response.json();
+    await expect.poll(() => newestId(page)).toBeGreaterThan(cursor + 2);
+    await route.fulfill({ response });
+  });
+  await page.getByRole('button', { name: 'Crash leader' }).click();
+
+  await expect.poll(() => snapshotCounts(page)).toEqual([1, 1, 1, 1]);
+  await expectHealthy(demo, page);
+  expect(requests).toBe(2);
 });
 
 test('a second tab shares the socket, and takes it when the first closes', async ({
@@ -77,7 +108,7 @@ test('a second tab shares the socket, and takes it when the first closes', async
   await expect(second.locator('#headline')).toContainText(`${leader} in the other tab leads`);
   await expect(page.locator('#other-members li')).toHaveText([/Kai/, /Liv/, /Max/]);
   await expectOrders(second);
-  expect(socketOwners(demo)).toEqual([leader]);
+  await expect.poll(() => socketOwners(demo)).toEqual([leader]);
 
   await second.getByRole('button', { name: 'Crash leader' }).click();
   await expect(page.locator('#headline')).toHaveText(
@@ -157,17 +188,32 @@ async function expectHealthy(demo: DemoServer, page: Page): Promise<string> {
 
 /** Waits until every member shows a new order, and checks that none has missed or repeated any. */
 async function expectOrders(page: Page): Promise<void> {
-  const next = 1 + Math.max(0, ...(await page.evaluate(() => rendered.flat())));
+  const next = 1 + (await newestId(page));
   const windows = page.locator('.window:not(.others)');
   for (const member of [0, 1, 2].map((index) => windows.nth(index))) {
-    const newest = member.locator('.orders li').first();
-    await expect
-      .poll(async () => Number(await newest.getAttribute('data-key')), { intervals: [100] })
-      .toBeGreaterThanOrEqual(next);
+    // A snapshot also shows new orders, so the newest must be one that came through the socket.
+    await expect(async () => {
+      const newest = Number(await member.locator('.orders li').first().getAttribute('data-key'));
+      expect(newest).toBeGreaterThanOrEqual(next);
+      expect(await page.evaluate(() => rendered.flat().map(({ cursor }) => cursor))).not.toContain(
+        newest,
+      );
+    }).toPass({ intervals: [100], timeout: 30_000 });
     await expect(member.locator('.tally')).toHaveText(/ 0 missed 0 repeated$/);
   }
-  for (const ids of await page.evaluate(() => rendered))
-    expect(ids).toEqual(ids.map((_, index) => Number(ids[0]) + index));
+
+  for (const { cursor, ids } of await page.evaluate(() => rendered.flat())) {
+    expect(ids).toEqual(ids.map((_, index) => cursor + 1 + index));
+  }
+}
+
+function newestId(page: Page): Promise<number> {
+  return page.evaluate(() => Math.max(0, ...rendered.flat().flatMap(({ ids }) => ids)));
+}
+
+/** Returns how many snapshots each worker has loaded, in ascending order. */
+function snapshotCounts(page: Page): Promise<number[]> {
+  return page.evaluate(() => rendered.map(({ length }) => length).sort((a, b) => a - b));
 }
 
 function socketOwners(demo: DemoServer): string[] {
@@ -183,9 +229,13 @@ function recordOrders(): void {
   globalThis.Worker = class extends Worker {
     constructor(...args: ConstructorParameters<typeof Worker>) {
       super(...args);
-      const ids: number[] = [];
-      rendered.push(ids);
-      this.addEventListener('message', ({ data }) => data.order && ids.push(data.order.id));
+      const snapshots: (typeof rendered)[number] = [];
+      rendered.push(snapshots);
+
+      this.addEventListener('message', ({ data: { snapshot, order } }) => {
+        if (snapshot) snapshots.push({ cursor: snapshot.cursor, ids: [] });
+        if (order) snapshots.at(-1)?.ids.push(order.id);
+      });
     }
   };
 }

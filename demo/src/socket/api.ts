@@ -7,22 +7,23 @@ export interface Order {
   readonly item: string;
 }
 
-const RETRY_MS = 500;
-const TIMEOUT_MS = 10_000;
+export interface Snapshot {
+  /** The latest orders, newest first. */
+  readonly orders: readonly Order[];
+  /** The ID of the newest order. */
+  readonly cursor: number;
+}
+
+/** The server's close code for a cursor that it cannot replay from. */
+export const EXPIRED = 4410;
 
 /** The worker's name is a query string that tells the server whose socket this is. */
 export const url = socketUrl(new URL(location.href), `feed/socket?${self.name}`);
 
-/** Returns the orders after `id`, or none for 0. Retries until the server answers. */
-export async function fetchAfter(id: number): Promise<Order[]> {
-  while (true) {
-    // The page already says that the server is unreachable.
-    const orders = await fetch(`/feed/orders?after=${id}`, {
-      signal: AbortSignal.timeout(TIMEOUT_MS),
-    })
-      .then((response) => (response.ok ? response.json() : null))
-      .catch(() => null);
-    if (orders) return orders;
-    await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
-  }
+/** Rejects if `signal` aborts or the request fails. Doyen retries after a failure. */
+export async function fetchSnapshot(signal: AbortSignal): Promise<Snapshot> {
+  const response = await fetch('/feed/snapshot', { signal });
+  if (!response.ok) throw new Error(`Cannot load the orders: HTTP ${response.status}.`);
+
+  return response.json();
 }

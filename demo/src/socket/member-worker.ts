@@ -1,13 +1,11 @@
 // Stands in for a tab: it runs feed.ts, and reports what it would render.
-import { feed, follow } from './feed.ts';
-import type { Command, Report } from './member.ts';
-
-const report = (message: Report) => postMessage(message);
+import { orders } from './feed.ts';
+import type { Command } from './member.ts';
+import { report } from './report.ts';
 
 let reported = '';
 
-follow((order) => report({ type: 'order', order }));
-feed.subscribe(reportState);
+orders.subscribe(reportState);
 
 addEventListener('message', ({ data }: MessageEvent<Command>) => {
   if (data.type === 'hang') hang(data.ms);
@@ -15,8 +13,8 @@ addEventListener('message', ({ data }: MessageEvent<Command>) => {
 });
 
 function reportState(): void {
-  const { isLeader, status } = feed.getSnapshot();
-  // The snapshot also changes with every cursor.
+  const { isLeader, status } = orders.getSnapshot();
+  // The page times a failover by the last report, so changes to other fields must not send one.
   if (reported === `${isLeader} ${status}`) return;
   reported = `${isLeader} ${status}`;
   report({ type: 'state', isLeader, isReady: status === 'ready' });

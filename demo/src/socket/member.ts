@@ -1,4 +1,4 @@
-import type { Order } from './api.ts';
+import type { Order, Snapshot } from './api.ts';
 import { Tally } from './tally.ts';
 
 export type Fault = 'closed' | 'crashed' | 'hung';
@@ -8,6 +8,7 @@ export type Command = { readonly type: 'close' } | { readonly type: 'hang'; read
 
 /** A message from a member's worker to the page. */
 export type Report =
+  | { readonly type: 'snapshot'; readonly snapshot: Snapshot }
   | { readonly type: 'order'; readonly order: Order }
   | { readonly type: 'state'; readonly isLeader: boolean; readonly isReady: boolean }
   | { readonly type: 'resumed' };
@@ -77,7 +78,10 @@ export class Member {
   }
 
   #onReport(report: Report): void {
-    if (report.type === 'order') {
+    if (report.type === 'snapshot') {
+      this.tally.load(report.snapshot);
+      this.#onChange();
+    } else if (report.type === 'order') {
       this.tally.add(report.order);
       this.#onChange();
     } else if (report.type === 'resumed') this.#update({ status: 'running' });

@@ -26,14 +26,14 @@ export function newsOf(cluster: Cluster): [headline: string, detail: string] {
   if (cause === 'restart')
     return [
       `The server restarted. ${nameOf(leader)} was back in ${duration}.`,
-      'It resumed from its cursor, and the server replayed the rest.',
+      'That expired the cursors, so each tab loaded a new snapshot.',
     ];
   if (victim.id === leader.id) return [`${nameOf(victim)} came back before anyone took over.`, ''];
   return [
     `${nameOf(victim)} ${cause}. ${nameOf(leader)} took over in ${duration}.`,
     cause === 'hung' && server.sockets.includes(victim.id)
       ? 'The hung tab’s socket is ignored, and closes when it wakes up.'
-      : 'The new socket resumed from the cursor of the old one.',
+      : 'Each tab resumed from its own cursor.',
   ];
 }
 

@@ -1,9 +1,9 @@
-import type { Order } from './api.ts';
+import type { Order, Snapshot } from './api.ts';
 
 /** More than the tallest window shows. */
 const RECENT = 12;
 
-/** Checks what a member renders, starting from its first order. It trusts nothing in feed.ts. */
+/** Checks what a member renders, from its snapshot's cursor on. It trusts nothing in feed.ts. */
 export class Tally {
   received = 0;
   missed = 0;
@@ -11,10 +11,16 @@ export class Tally {
   repeated = 0;
   /** Newest first. */
   recent: readonly Order[] = [];
-  #highestId: number | undefined;
+  #highestId = 0;
+
+  /** Replaces the orders, and keeps the counts. */
+  load({ orders, cursor }: Snapshot): void {
+    this.recent = orders;
+    this.#highestId = cursor;
+  }
 
   add(order: Order): void {
-    const expected = (this.#highestId ?? order.id - 1) + 1;
+    const expected = this.#highestId + 1;
     this.received++;
     if (order.id < expected) this.repeated++;
     else {
