@@ -12,6 +12,7 @@ const SERVICE = { '@doyen/core/service': ['service'] };
 export const APPS = {
   shared: { '@doyen/core/shared': ['shared'] },
   'shared + inWorker': { '@doyen/core/shared': ['shared', 'inWorker'] },
+  'shared + sharedFeed': { '@doyen/core/shared': ['shared', 'sharedFeed'] },
   sharedSocket: { '@doyen/yjs': ['sharedSocket'] },
   tabs: TABS,
   'tabs + service': { ...TABS, ...SERVICE },
@@ -44,6 +45,20 @@ export async function bundleSize(imports) {
       if (byFile.has(file)) loaded.add(byFile.get(file));
   }
   return bytes;
+}
+
+/**
+ * Returns the files that contribute code to any chunk of a Vite production build.
+ *
+ * @param {Record<string, string[]>} imports
+ * @returns {Promise<string[]>}
+ */
+export async function bundledFiles(imports) {
+  const chunks = await buildApp(imports);
+  return chunks
+    .flatMap(({ modules }) => Object.entries(modules))
+    .filter(([, { renderedLength }]) => renderedLength > 0)
+    .map(([file]) => file);
 }
 
 async function buildApp(imports) {

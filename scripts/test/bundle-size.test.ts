@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
-import { APPS, bundleSize, RECORD_FILE } from '../bundle-size.mjs';
+import { APPS, bundledFiles, bundleSize, RECORD_FILE } from '../bundle-size.mjs';
 import { root } from '../workspace.mjs';
 
 const recorded: Record<string, number> = JSON.parse(readFileSync(RECORD_FILE, 'utf8'));
@@ -14,6 +14,13 @@ test.each(Object.entries(APPS))(
     expect(await bundleSize(imports), ADVICE).toBeLessThanOrEqual((recorded[name] ?? 0) * 1.15);
   },
 );
+
+test('an app contains feed code only if it imports sharedFeed()', async () => {
+  const isFeed = (file: string) => file.includes('/features/shared/feed/');
+
+  expect((await bundledFiles(APPS.shared)).filter(isFeed)).toEqual([]);
+  expect((await bundledFiles(APPS['shared + sharedFeed'])).filter(isFeed)).not.toEqual([]);
+});
 
 // Unlike Vite, esbuild takes a module out of a lazy chunk as soon as an imported entry point
 // re-exports it, even if the application does not use that export.
