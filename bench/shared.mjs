@@ -2,6 +2,7 @@
 // SharedWorker takes one. Sequential calls pay that in full.
 import { spread, table } from './statistics.mjs';
 import { launchBrowser } from './tabs/browser.mjs';
+import { printFeedConnections, printFeedSpeed } from './tabs/feeds.mjs';
 import { openSite } from './tabs/site.mjs';
 
 const SETUPS = {
@@ -12,15 +13,35 @@ const SETUPS = {
   sharedWorker: 'SharedWorker and comlink',
 };
 const PARALLEL = 32;
-const FULL = { runs: 5, calls: 4000, events: 30_000, failoverTabs: 50 };
-const SMOKE = { runs: 1, calls: 32, events: 100, failoverTabs: 2 };
+const FULL = {
+  runs: 5,
+  calls: 4000,
+  events: 30_000,
+  failoverTabs: 50,
+  burst: 10_000,
+  singleEvents: 200,
+  quietTabs: 8,
+  // This outlasts the 5 s after which a feed may ask the server about a cursor.
+  quietMs: 6000,
+};
+const SMOKE = {
+  runs: 1,
+  calls: 32,
+  events: 100,
+  failoverTabs: 2,
+  burst: 100,
+  singleEvents: 3,
+  quietTabs: 2,
+  quietMs: 0,
+};
 
 /**
- * Measures `shared()`: the only tab, throughput, large results, events and failover among many
- * tabs.
+ * Measures `shared()`: the only tab, throughput, large results, events, feeds and failover among
+ * many tabs.
  */
 export async function run({ isSmoke }) {
-  const browser = await launchBrowser();
+  // Otherwise Chromium copies every WebSocket message to Puppeteer, which slows a burst.
+  const browser = await launchBrowser({ networkEnabled: false });
   const site = await openSite();
   const openTab = (page = 'resource') => browser.open(site.url(page), () => undefined);
   try {
@@ -29,6 +50,8 @@ export async function run({ isSmoke }) {
       printThroughput,
       printLargeResults,
       printEvents,
+      printFeedSpeed,
+      printFeedConnections,
       printFailover,
     ]) {
       await print(openTab, isSmoke ? SMOKE : FULL);

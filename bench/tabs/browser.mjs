@@ -14,11 +14,11 @@ const UNWANTED = [
 /** Allows for a loaded machine. */
 const LIMIT_MS = 30_000;
 
-/** Launches a browser with a fresh on-disk profile and one window. */
-export async function launchBrowser() {
+/** Launches a browser with a fresh on-disk profile and one window. Takes Puppeteer's options. */
+export async function launchBrowser(overrides = {}) {
   await provide(chromium);
   // Chromium exits when the pipe closes, so it cannot outlive an interrupted run.
-  const options = { ...chromiumOptions(), ignoreDefaultArgs: UNWANTED, pipe: true };
+  const options = { ...chromiumOptions(), ignoreDefaultArgs: UNWANTED, pipe: true, ...overrides };
   return new Browser(await puppeteer.launch({ ...options, protocolTimeout: LIMIT_MS }));
 }
 

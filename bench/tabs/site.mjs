@@ -16,6 +16,7 @@ const PAGES = [
   'shared',
   'resource',
   'events',
+  'feed',
   'idle',
   'idle-room',
   'quiet',
