@@ -174,9 +174,9 @@ export class FeedListener {
     if (wasExpired && !wasStable) await this.#backOff(signal);
   }
 
-  /** Ends early, without an error, when `signal` aborts. */
   #backOff(signal: AbortSignal): Promise<void> {
     const delayMs = this.#backoff.nextDelayMs(this.#clock.random());
+    // The sleep rejects only if `signal` has aborted, which ends the loop anyway.
     return sleep(this.#clock, delayMs, signal).catch(() => undefined);
   }
 
