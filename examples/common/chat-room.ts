@@ -28,6 +28,7 @@ export class ChatRoom {
   readonly #history = new Map<string, Message>();
   readonly #readers = new Set<{ topic: string; deliver: (message: Message) => void }>();
   #token: string | undefined;
+  #oldestCursor = 0;
 
   /** Stores and delivers a message, unless its ID shows that it is a retry. */
   post(id: string, { topic, text }: Draft): void {
@@ -55,6 +56,11 @@ export class ChatRoom {
     this.#token = randomUUID();
   }
 
+  /** Stops replaying the messages so far, as a server does when it trims its log. */
+  expireCursors(): void {
+    this.#oldestCursor = this.lastSeq;
+  }
+
   readonly logIn: RequestListener = (_request, response) => {
     response.writeHead(204, { 'set-cookie': `token=${this.#token}; Path=/; HttpOnly` }).end();
   };
@@ -67,6 +73,11 @@ export class ChatRoom {
     const expected = new URLSearchParams(url.split('?')[1]).get('user');
     if (expected !== null && expected !== this.user) return false;
     return !this.#token || cookie.split('; ').includes(`token=${this.#token}`);
+  }
+
+  /** Whether this log has issued the cursor, and still has everything that follows it. */
+  canReplay(after: number): boolean {
+    return after >= this.#oldestCursor && after <= this.lastSeq;
   }
 
   read({ topic, after }: Cursor): Message[] {

@@ -42,6 +42,17 @@ export function listItem(textContent: string): HTMLLIElement {
   return Object.assign(document.createElement('li'), { textContent });
 }
 
+/** Keeps the items that are already correct, because rebuilding a long list is slow. */
+export function showList(texts: string[]): void {
+  const list = element('#list');
+  const items = [...list.children];
+  const firstStale = items.findIndex((item, index) => item.textContent !== texts[index]);
+  const keptCount = firstStale === -1 ? items.length : firstStale;
+
+  for (const item of items.slice(keptCount)) item.remove();
+  for (const text of texts.slice(keptCount)) list.append(listItem(text));
+}
+
 /** A real application would refetch instead. */
 export function showGap(): void {
   element('#error').textContent = 'This tab may have missed some messages.';

@@ -1,6 +1,6 @@
-import { element, listItem, showGap, showLogin, showStatus, user } from '../common/page.ts';
-import { feed } from './feed.ts';
+import { showList, showLogin, showStatus, user } from '../common/page.ts';
+import { feed, watchMessages } from './feed.ts';
 
+watchMessages(user, showList);
 feed(user).subscribe(showStatus);
 showLogin(feed(user));
-feed(user).listen((data) => element('#list').append(listItem(data)), { onGap: showGap });

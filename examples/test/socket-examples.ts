@@ -28,6 +28,8 @@ export interface SocketExample {
    * in order.
    */
   readonly sent?: (room: ChatRoom) => readonly string[];
+  /** Whether a test can get its messages from `resource.listen()`. */
+  readonly hasEvents?: boolean;
   /** Whether it notices a silent connection. The snippets are too short for that, and say so. */
   readonly hasKeepAlive: boolean;
   /** A script that uses the same client without Doyen, and passes each message to `show()`. */
@@ -69,7 +71,7 @@ export const SOCKET_EXAMPLES: readonly SocketExample[] = [
   {
     ...app('event-source', 'feed'),
     createBackend: eventSource,
-    shows: 'new',
+    hasEvents: true,
     rejection: { message: 'Non-200 status code (401)' },
     plain: "new EventSource('/api/events').onmessage = ({ data }) => show(data);",
   },
@@ -77,6 +79,7 @@ export const SOCKET_EXAMPLES: readonly SocketExample[] = [
     ...app('mqtt', 'broker'),
     createBackend: (room) => mqtt(room, brokerOf(room).broker),
     shows: 'new',
+    hasEvents: true,
     sent: (room) => brokerOf(room).sent,
     rejection: { code: 5 },
     plain: `

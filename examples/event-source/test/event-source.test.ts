@@ -16,12 +16,20 @@ async function start(host = 'localhost') {
   const server = {
     /** The Last-Event-ID of each connection. */
     cursors: [] as unknown[],
-    /** Answers instead of the backend while it is set. */
+    /** A new snapshot would hide a lost or repeated event, so the tests count them. */
+    snapshots: 0,
+    /** Answers connections instead of the backend while it is set. */
     fault: undefined as ((response: ServerResponse) => void) | undefined,
   };
   const site = await serve('event-source', {
     port: 0,
     handle(request, response) {
+      if (request.url?.startsWith('/snapshot')) {
+        server.snapshots += 1;
+        handle(request, response);
+        return;
+      }
+
       server.cursors.push(request.headers['last-event-id']);
       if (server.fault) server.fault(response);
       else handle(request, response);
@@ -46,16 +54,17 @@ function shows(page: Page, texts: string[]): Promise<void> {
 
 // A LAN address without HTTPS is an insecure context.
 it('tabs share one EventSource on plain http and lose no events on failover', async () => {
-  const { tabs, trio, post, hasOneConnection } = await start(String(external));
+  const { server, tabs, trio, post, hasOneConnection } = await start(String(external));
   const [leader, ...followers] = trio;
   await tabs.inject('closes', leader);
   post('after');
   for (const page of followers) await shows(page, ['before', 'after']);
   await hasOneConnection();
+  expect(server.snapshots).toBe(3);
 });
 
 // Chromium discards the messages to a page at a breakpoint, and a closed leader cannot resend them.
-it('a tab that is paused while the leader closes is told, and carries on', async () => {
+it('a tab that is paused while the leader closes gets what it missed', async () => {
   const { server, tabs, trio, post } = await start();
   const [leader, other, paused] = trio;
   const resume = await tabs.inject('hangs', paused);
@@ -64,22 +73,31 @@ it('a tab that is paused while the leader closes is told, and carries on', async
   await tabs.inject('closes', leader);
   await expect.poll(() => server.cursors, PATIENTLY).toContain('2');
   await resume();
-  await paused.getByText('may have missed').waitFor();
   post('after');
-  await paused.getByRole('listitem').getByText('after').waitFor();
+  for (const page of [other, paused]) await shows(page, ['before', 'missed', 'after']);
+  expect(server.snapshots).toBe(3);
 });
 
-it('an ID that is too old to replay is a gap', async () => {
+// The browser's own EventSource would report the previous event's ID for it.
+it('an event without an ID is delivered, and leaves the cursor where it was', async () => {
   const { server, tabs, trio, post } = await start();
-  server.fault = (response) => {
-    server.fault = undefined;
-    response.writeHead(410).end();
-  };
-  await tabs.inject('closes', trio[0]);
-  await trio[1].getByText('may have missed').waitFor();
-  post('after');
-  await shows(trio[1], ['before', 'after']);
-  expect(server.cursors.at(-1)).toBeUndefined();
+  const [leader, other, last] = trio;
+  await tabs.inject('closes', other);
+  const connected = new Promise<ServerResponse>((resolve) => (server.fault = resolve));
+  await tabs.inject('closes', leader);
+
+  const stream = await connected;
+  post('tracked');
+  stream.writeHead(200, { 'content-type': 'text/event-stream' }).write('id: 2\ndata: tracked\n\n');
+  await shows(last, ['before', 'tracked']);
+  stream.write('data: untracked\n\n');
+  await shows(last, ['before', 'tracked', 'untracked']);
+
+  server.fault = undefined;
+  stream.end();
+  post('two\nlines');
+  await shows(last, ['before', 'tracked', 'untracked', 'two\nlines']);
+  expect(server.cursors.at(-1)).toBe('2');
 });
 
 it('a busy connection stays open although the server pings only when it is idle', async () => {
@@ -94,7 +112,7 @@ it('a busy connection stays open although the server pings only when it is idle'
     response.on('close', () => clearInterval(timer));
   };
   await leader.reload();
-  await leader.getByRole('listitem').first().waitFor();
+  await leader.getByText('x', { exact: true }).first().waitFor();
   server.cursors.length = 0;
   await sleep(22_000);
   expect(server.cursors).toEqual([]);
@@ -114,16 +132,15 @@ it('a stream that sends its headers and then nothing is replaced', async () => {
   for (const page of followers) await shows(page, ['before', 'after']);
 });
 
-it('no tab resumes from its old ID after site data is cleared', async () => {
+it('every tab loads a new snapshot after site data is cleared', async () => {
   const { server, trio, post } = await start();
   const [leader] = trio;
   const origin = new URL(leader.url()).origin;
   const session = await leader.context().newCDPSession(leader);
-  server.cursors.length = 0;
   await session.send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' });
-  await expect.poll(() => server.cursors, PATIENTLY).toContain(undefined);
+  await expect.poll(() => server.snapshots, PATIENTLY).toBe(6);
   for (const page of trio) await page.locator('[data-status=ready]').waitFor();
   post('after');
   for (const page of trio) await shows(page, ['before', 'after']);
-  expect(server.cursors).not.toContain('1');
+  expect(server.snapshots).toBe(6);
 });
