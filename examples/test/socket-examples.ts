@@ -8,6 +8,7 @@ import { createBackend as graphql } from '../graphql/server.ts';
 import { createBackend as mqtt, startBroker } from '../mqtt/server.ts';
 import { recordDeliveries } from '../mqtt/test/record-deliveries.ts';
 import { createBackend as socketIo } from '../socket-io/server.ts';
+import { createBackend as trpc } from '../trpc/server.ts';
 import { createBackend as webSocket } from '../websocket/server.ts';
 
 export interface SocketExample {
@@ -75,6 +76,7 @@ export const SOCKET_EXAMPLES: readonly SocketExample[] = [
     rejection: { message: 'Non-200 status code (401)' },
     plain: "new EventSource('/api/events').onmessage = ({ data }) => show(data);",
   },
+  { ...app('trpc', 'feed'), createBackend: trpc, rejection: { message: 'UNAUTHORIZED' } },
   {
     ...app('mqtt', 'broker'),
     createBackend: (room) => mqtt(room, brokerOf(room).broker),

@@ -1,0 +1,85 @@
+// Checks what is specific to tRPC. The faults that every recipe must survive are in examples/test.
+import { EventEmitter } from 'node:events';
+import { initTRPC, TRPCError } from '@trpc/server';
+import { createHTTPHandler } from '@trpc/server/adapters/standalone';
+import { chromium } from 'playwright-core';
+import { afterAll, expect, it } from 'vitest';
+import { headlessOptions } from '../../../scripts/chromium-options.mjs';
+import { ChatRoom } from '../../common/chat-room.ts';
+import { PATIENTLY } from '../../common/tabs.ts';
+import { startFeed } from '../../test/feed-run.ts';
+import { router } from '../router.ts';
+
+const browser = await chromium.launch(headlessOptions());
+afterAll(() => browser.close());
+
+/** A real tRPC server whose subscription sends nothing, and then throws `code` or completes. */
+function endWith(code?: TRPCError['code']) {
+  const t = initTRPC.create();
+  const onMessage = t.procedure.subscription(async function* () {
+    yield* [];
+    if (code) throw new TRPCError({ code });
+  });
+  return createHTTPHandler({ router: t.router({ onMessage }), basePath: '/trpc/' });
+}
+
+it('resumes after a subscription completes, throws, or meets a failing proxy', async () => {
+  const { server, tabs, requests, interceptors, expectInSync } = await startFeed(browser, 'trpc');
+  const pages = await tabs.open(2);
+  await expectInSync(pages);
+
+  interceptors.streams.push(endWith(), endWith('INTERNAL_SERVER_ERROR'), (_request, response) => {
+    response.writeHead(502).end();
+  });
+  await server.dropConnections();
+  await expectInSync(pages);
+
+  expect(interceptors.streams).toEqual([]);
+  expect(requests.snapshots).toBe(2);
+});
+
+it('stops when the login is refused, and catches up after the next one', async () => {
+  const { server, tabs, requests, interceptors, expectInSync } = await startFeed(browser, 'trpc');
+  const pages = await tabs.open(2);
+  await expectInSync(pages);
+
+  const refusals = {
+    UNAUTHORIZED: () => server.room.expireToken(),
+    FORBIDDEN: () => interceptors.streams.push(endWith('FORBIDDEN')),
+  };
+  for (const [code, refuse] of Object.entries(refusals)) {
+    refuse();
+    await server.dropConnections();
+    for (const page of pages) {
+      await expect.poll(() => page.textContent('[data-status=error]'), PATIENTLY).toContain(code);
+    }
+
+    server.post();
+    await pages[1]?.click('#login');
+    await expectInSync(pages);
+  }
+  expect(requests.snapshots).toBe(2);
+});
+
+// Doyen drops recent repeats, so a page would not reveal that the server sends them.
+it('the router sends exactly what follows the cursor, even if posts interrupt it', async () => {
+  const room = new ChatRoom();
+  const posts = new EventEmitter();
+  const post = () => {
+    room.post(String(room.lastSeq), { topic: 'general', text: 'Hello' });
+    posts.emit('post');
+  };
+  for (let count = 0; count < 3; count += 1) post();
+
+  const caller = router.createCaller({ user: 'ada', room, posts });
+  const ids: unknown[] = [];
+  for await (const envelope of await caller.onMessage({ user: 'ada', lastEventId: '1' })) {
+    // A caller on the server receives the tuple that tracked() returns, which starts with the ID.
+    ids.push(Reflect.get(envelope, 0));
+    if (ids.length === 5) break;
+    post();
+  }
+
+  expect(ids).toEqual(['2', '3', '4', '5', '6']);
+  expect(posts.listenerCount('post')).toBe(0);
+});
