@@ -39,8 +39,8 @@ const rooms = createRoomServer({
   async onChange({ cluster, value }) {
     if (cluster) await list.setTitle(cluster, value.title);
   },
-  // `room` and `cluster` are undefined if the error affects every board, as in a database outage.
-  onError: (error, { room, cluster }) => console.error({ board: cluster, room }, error),
+  // `roomId` and `cluster` are undefined if an error affects every board, as in a database outage.
+  onError: (error, { roomId, cluster }) => console.error({ board: cluster, roomId }, error),
 });
 
 export const app: Express = express();

@@ -3,6 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { samples } from '../../../test-support/formats/samples.ts';
 import { DurableRoom } from '../src/cloudflare/durable-room.ts';
 import type { RoomContext, RoomSocket } from '../src/cloudflare/types.ts';
+import { removeMembers } from '../src/cloudflare/worker.ts';
 import { parseInstanceMessage } from '../src/cluster/messages.ts';
 import { parseClientMessage } from '../src/protocol/client-messages.ts';
 
@@ -14,6 +15,14 @@ test.each(samples('0.1/signaling-client'))('reads $type from a 0.1 client', (mes
 
 test.each(samples('0.1/backplane'))('reads $type from a 0.1 instance', (message) => {
   expect(parseInstanceMessage(JSON.stringify(message))).toEqual(message);
+});
+
+test('a Worker sends a removal as a 0.1 Durable Object reads it', async () => {
+  const fetch = vi.fn(async (_request: Request) => new Response());
+  const roomId = 'r'.repeat(43);
+
+  await removeMembers({ idFromName: String, get: () => ({ fetch }) }, { roomId, user: 'u' });
+  expect(await fetch.mock.lastCall?.[0].json()).toEqual({ room: roomId, user: 'u' });
 });
 
 test('a member resumes its session in a Durable Object that 0.1 stored', async ({

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import type { Removal } from '@doyen/core/websocket';
 import { type Effect, Hub, type HubState, type LogEvent, type Verdict } from '../src/hub/hub.ts';
 import { resolveLimits, type SignalingLimits } from '../src/hub/limits.ts';
+import type { Selector } from '../src/hub/selector.ts';
 import { PING, PONG } from '../src/protocol/protocol.ts';
 
 /** A decoded server message; tests look at whatever fields they expect. */
@@ -88,7 +88,7 @@ export class HubDriver {
     }
   }
 
-  remove(who: Removal): void {
+  remove(who: Selector): void {
     this.run(this.hub.remove(who));
   }
 
@@ -178,7 +178,7 @@ export class EvictedDriver extends HubDriver {
     }
   }
 
-  override remove(who: Removal): void {
+  override remove(who: Selector): void {
     super.remove(who);
     this.#evict();
   }

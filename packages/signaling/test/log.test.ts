@@ -24,5 +24,5 @@ test('S29: an event exposes its address and room only through getters', () => {
   const [event] = driver.log;
   for (const text of [JSON.stringify(event), inspect(event, { depth: 9, showHidden: true })])
     for (const word of ['192.0.2.7', ROOM, 'secret']) expect(text).not.toContain(word);
-  expect([event?.address, event?.room]).toEqual(['192.0.2.7', ROOM]);
+  expect([event?.address, event?.roomId]).toEqual(['192.0.2.7', ROOM]);
 });

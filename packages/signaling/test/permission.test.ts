@@ -1,12 +1,14 @@
+import { format } from 'node:util';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
+import { removeMembers } from '../src/cloudflare/worker.ts';
 import { authorizeClient } from '../src/hub/access.ts';
 import { roomIdOf } from '../src/index.ts';
 import { connectSignaling } from '../src/internal.ts';
 import { createSignalingServer } from '../src/node/server.ts';
 import { until } from './once.ts';
 
-const request = { room: 'r', token: 't', origin: undefined, address: 'a' };
+const request = { roomId: 'r', token: 't', origin: undefined, address: 'a' };
 
 /** Returns the verdict and reported errors when `authorize` returns `value`. */
 async function verdictOn(value: unknown) {
@@ -44,13 +46,34 @@ test('S28: an already expired permission denies access without an error', async 
 test('S28: remove() requires a valid selector', async () => {
   const server = createSignalingServer();
   for (const [who, message] of [
-    [undefined, 'remove() requires at least one of { room, user, peer }, got undefined'],
-    [{}, 'remove() requires at least one of { room, user, peer }, got an object'],
+    [undefined, 'remove() requires at least one of { roomId, user, peer }, got undefined'],
+    [{}, 'remove() requires at least one of { roomId, user, peer }, got an object'],
     [{ user: undefined }, 'user must be a string of 1 to 256 characters, got undefined'],
     [{ id: 'x' }, 'unknown option "id"'],
-    [{ room: 'x' }, 'room must be 22 to 64 characters of base64url, got "x"'],
+    [{ roomId: 'x' }, 'roomId must be 22 to 64 characters of base64url, got "x"'],
   ] as const)
     await expect(server.remove(who as object)).rejects.toThrow(message);
+});
+
+test.each([{}, { user: 'alice' }])('S28e: a removal with room and %o is refused', async (rest) => {
+  const who = { room: roomIdOf('staff'), ...rest } as never;
+  const rooms = { idFromName: String, get: vi.fn() };
+  const message = 'unknown option "room". Valid options: roomId';
+
+  await expect(createSignalingServer().remove(who)).rejects.toThrow(`remove(): ${message}`);
+  await expect(removeMembers(rooms, who)).rejects.toThrow(`removeMembers(): ${message}`);
+  expect(rooms.get).not.toHaveBeenCalled();
+});
+
+test('S28e: the request can be copied, logged and serialized', async () => {
+  const authorize = vi.fn();
+  await authorizeClient({ authorize }, request, { type: 'hello', token: request.token });
+  const given = authorize.mock.lastCall?.[0];
+
+  for (const copy of [{ ...given }, structuredClone(given), JSON.parse(JSON.stringify(given))]) {
+    expect(copy).toEqual(request);
+  }
+  expect(format('%o', given)).toContain("roomId: 'r'");
 });
 
 test('S28: a renewal is retried when authorize throws', async () => {

@@ -39,8 +39,8 @@ export class ErrorLog {
     if (isRefusal && !this.#refusals.admit({ code, message }, performance.now())) return;
     const key = error instanceof Error ? `${message} ${code}` : inspect(error);
     const rooms = this.#reported.get(key) ?? new Set();
-    if (rooms.has(context.room) || rooms.size >= MAX_REPORTED_ROOMS) return;
-    rooms.add(context.room);
+    if (rooms.has(context.roomId) || rooms.size >= MAX_REPORTED_ROOMS) return;
+    rooms.add(context.roomId);
     this.#reported.set(key, rooms);
     this.#report(error, context);
   }

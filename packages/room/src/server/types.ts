@@ -16,7 +16,7 @@ export interface RoomRequest extends AuthorizeRequest {
 }
 
 /** What `onChange` receives. */
-export interface RoomChange<State> extends Pick<RoomRequest, 'room' | 'cluster'> {
+export interface RoomChange<State> extends Pick<RoomRequest, 'roomId' | 'cluster'> {
   /** The state, which has been saved. */
   readonly value: Immutable<State>;
 }
@@ -24,7 +24,7 @@ export interface RoomChange<State> extends Pick<RoomRequest, 'room' | 'cluster'>
 /** The room in which an error occurred. Both fields are `undefined` for a server-wide error. */
 export interface RoomErrorContext {
   /** The room's id, as `authorize` receives it. */
-  readonly room: string | undefined;
+  readonly roomId: string | undefined;
   /** The room's name. It is also `undefined` for a room with a `secret`. */
   readonly cluster: string | undefined;
 }

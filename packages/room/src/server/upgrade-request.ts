@@ -21,12 +21,12 @@ export type Client = Omit<RoomRequest, 'token' | 'cluster'>;
  * that page could act as the user. `origins: '*'` admits such pages, but removes the credentials.
  */
 export function applyOriginPolicy(
-  room: string,
+  roomId: string,
   { host, address, headers }: UpgradeRequest,
   origins?: Origins,
 ) {
   const origin = headers.get('origin') ?? undefined;
-  const client: Client = { room, origin, address, headers: new Headers(headers) };
+  const client: Client = { roomId, origin, address, headers: new Headers(headers) };
   if (origins === '*' && !isOriginAllowed({ origin, host }, undefined))
     for (const name of ['cookie', 'authorization']) client.headers.delete(name);
   // In development, the page and the server have different ports, so a local server accepts any
@@ -52,6 +52,6 @@ export const REFUSED_ORIGIN = 'refused-origin';
  * Returns the room's name if its id is derived from that name alone. For a private room, it returns
  * `undefined`: anyone can create one with any name, so the application must not rely on the name.
  */
-export function publicNameOf(room: string, cluster: string): string | undefined {
-  return roomIdOf(cluster) === room ? cluster : undefined;
+export function publicNameOf(roomId: string, cluster: string): string | undefined {
+  return roomIdOf(cluster) === roomId ? cluster : undefined;
 }

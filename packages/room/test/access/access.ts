@@ -42,7 +42,7 @@ export function accessContract(startHost: () => Promise<Host>): void {
     await expect.poll(() => ada.node.members.length, SOON).toBe(2);
     await ada.actions.add('before');
     await expect.poll(() => eve.value, SOON).toEqual(['before']);
-    const remove = (user: string) => host.remove(url, { room: roomIdOf(cluster), user });
+    const remove = (user: string) => host.remove(url, { roomId: roomIdOf(cluster), user });
     return { eve, ada, remove };
   }
 

@@ -33,7 +33,8 @@ export default {
       setStorageDown: () => (isStorageDown = value),
       stored: () => ROOMS.getByName(room).stored(),
       setEpoch: () => ROOMS.getByName(room).setEpoch(value),
-      remove: () => removeMembers(ROOMS, { room, user: value }),
+      remove: () => removeMembers(ROOMS, { roomId: room, user: value }),
+      removeMatching: () => removeMembers(ROOMS, value),
       delete: () => deleteRoom(ROOMS, value ?? room),
     };
     const result = await Promise.resolve(commands[command](room, value)).catch(String);

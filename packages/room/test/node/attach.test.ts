@@ -7,6 +7,7 @@ import pg from 'pg';
 import { createServer as createVite } from 'vite';
 import { expect, type TestContext, test, vi } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
+import { joinRoom } from '../../src/index.ts';
 import { createRoomServer, type RoomServerOptions, roomIdOf } from '../../src/node/index.ts';
 import { createFolder, knock, SOON, visitorsOf } from '../server/site.ts';
 
@@ -211,6 +212,34 @@ test('refuses invalid options and arguments', async (context) => {
   expect(() => rooms.attach({ on: () => undefined } as never)).toThrow(/HTTP server/);
   await expect(rooms.listen({ port: -1 })).rejects.toThrow(RangeError);
   await expect(rooms.deleteRoom('../list')).rejects.toThrow('roomIdOf(cluster)');
-  const who = { room: roomIdOf('list'), user: undefined as never };
+  const who = { roomId: roomIdOf('list'), user: undefined as never };
   await expect(rooms.removeMembers(who)).rejects.toThrow(TypeError);
 });
+
+test.for([
+  [{ version: '2' }, /^createRoomServer\(\): version must be .*got "2"/],
+  [{ overwrite: ['ad'] }, /^createRoomServer\(\): overwrite names "ad"/],
+  [{ initial: [new Date(0)] }, /^createRoomServer\(\): .*Date/],
+] as const)('D2a: an invalid definition throws at startup (%#)', ([invalid, message], context) => {
+  const options = { ...LIST, directory: createFolder(context), ...(invalid as object) };
+  expect(() => createRoomServer(options)).toThrow(message);
+});
+
+test.for([
+  [true, () => 'stale'],
+  [false, () => crypto.randomUUID()],
+] as const)(
+  'D3f: a denial says whether the token was repeated (%s)',
+  async ([isSame, token], context) => {
+    const { port } = await setUp(context, { authorize: () => false });
+    const warn = vi.spyOn(console, 'warn').mockReturnValue();
+    context.onTestFinished(() => warn.mockRestore());
+
+    const network = { server: `ws://127.0.0.1:${port}/rooms`, WebSocket, token };
+    const list = { cluster: 'list', initial: LIST.initial, actions, persist: false };
+    const error = await joinRoom({ ...list, ...network }).catch((reason) => reason);
+    expect(error.code).toBe('access-denied');
+    expect(error.message.includes('token() returned the same string')).toBe(isSame);
+    expect(warn.mock.calls.join()).not.toContain('Retrying');
+  },
+);

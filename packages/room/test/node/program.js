@@ -72,7 +72,8 @@ try {
     ...storage,
     stats: () => rooms.stats(),
     read: (room) => rooms.read(room),
-    remove: (room, user) => rooms.removeMembers(user ? { room, user } : { room }),
+    remove: (roomId, user) => rooms.removeMembers(user ? { roomId, user } : { roomId }),
+    removeMatching: (_room, who) => rooms.removeMembers(who),
     delete: (room, other) => rooms.deleteRoom(other ?? room),
     async fakeRenewals() {
       while (!lastRenewal?.rows.length) await new Promise((resolve) => setTimeout(resolve, 50));

@@ -1,5 +1,6 @@
 // What an application needs around its rooms: its login, its own tables, and deleting.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { CLOSE } from '@doyen/core/internal/network';
 import { roomIdOf } from '@doyen/core/websocket';
 import { test } from 'vitest';
 import { createSecret } from '../../src/index.ts';
@@ -23,10 +24,27 @@ export function applicationTests(start: StartSite): void {
     await site.visit('ann', { secret: createSecret() });
     const [open, hidden] = await site.ask('requests');
     expect(open).toMatchObject({
-      ...{ room: roomIdOf('list'), cluster: 'list', address: '192.0.2.7' },
+      ...{ roomId: roomIdOf('list'), cluster: 'list', address: '192.0.2.7' },
       headers: { cookie: 'id=1' },
     });
     expect([hidden.token, hidden.cluster]).toEqual(['ann', undefined]);
+  });
+
+  test.concurrent('D31a: using room instead of roomId admits nobody and removes nobody', async (context) => {
+    const { expect } = context;
+    const site = await start(context);
+    const ann = await site.visit('ann');
+
+    expect((await knock(site, { token: 'guess' })).answer).toBe(CLOSE.unavailable);
+    await expect.poll(() => site.ask('errors'), SOON).toEqual([expect.stringContaining('roomId')]);
+
+    const room = roomIdOf('list');
+    for (const who of [{ room }, { room, user: 'ann' }, { room, roomId: room }]) {
+      expect(await site.ask('removeMatching', undefined, who)).toMatch(
+        /^TypeError.*"room".*roomId/,
+      );
+    }
+    await ann.actions.add('still here', { final: true });
   });
 
   test.concurrent("D31: another origin cannot use its visitor's cookie, unless it is listed", async (context) => {
@@ -69,7 +87,7 @@ export function applicationTests(start: StartSite): void {
       await ann.node.leave();
       await expect.poll(() => savedBy(site), SOON).toHaveLength(30);
       const calls = await callsOf(site);
-      expect(calls[0]).toMatchObject({ room: roomIdOf('list'), cluster: 'list' });
+      expect(calls[0]).toMatchObject({ roomId: roomIdOf('list'), cluster: 'list' });
       expect(calls.length).toBeGreaterThan(2);
       const gaps = calls.slice(1).map((call, at) => call.startedAt - Number(calls[at]?.startedAt));
       // The wall clock and the timers round differently.
@@ -129,9 +147,9 @@ export function applicationTests(start: StartSite): void {
     const message = expect.stringContaining('The timer for');
     expect(await site.ask('reports')).toEqual(
       expect.arrayContaining([
-        { message, room: roomIdOf('list'), cluster: 'list' },
-        { message, room: roomIdOf('other'), cluster: 'other' },
-        { message, room: expect.any(String) },
+        { message, roomId: roomIdOf('list'), cluster: 'list' },
+        { message, roomId: roomIdOf('other'), cluster: 'other' },
+        { message, roomId: expect.any(String) },
       ]),
     );
   });

@@ -28,6 +28,7 @@ function authorize(request) {
   const { token, headers } = request;
   requests.push({ ...request, headers: Object.fromEntries(headers) });
   if (token === 'throw') throw new Error('The login server is down');
+  if (token === 'guess') return request.room !== 'staff';
   if (token === 'anyone') return true;
   if (token === 'hang') return new Promise(() => undefined);
   if (token === 'response') return new Response('Sign in');

@@ -232,7 +232,7 @@ export function roomTests(start: StartSite): void {
       }
     }
     await (await site.visit('ann', { secret, WebSocket: Tapped })).actions.add('private');
-    const [{ room }] = await site.ask('requests');
+    const [{ roomId: room }] = await site.ask('requests');
     const name = `private:${room}`;
     expect(sent[0]).toBe(`ws://${site.host}/rooms/${name}`);
     expect(sent.join()).not.toContain(secret);

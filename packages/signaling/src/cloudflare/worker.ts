@@ -4,10 +4,10 @@
  * @packageDocumentation
  */
 
-import { checkRemoval } from '@doyen/core/internal/network';
 import type { Removal } from '@doyen/core/websocket';
 import { warnIfTurnIsOpen } from '../hub/access.ts';
 import { roomOf } from '../hub/gate.ts';
+import { toSelector } from '../hub/selector.ts';
 import {
   DurableRoom,
   REMOVE_PATH,
@@ -73,19 +73,19 @@ export async function handleSignaling(request: Request, rooms: RoomNamespace): P
  * @param rooms - The namespace bound to the class from {@link signalingRoom}.
  * @param who - Selects the members that match every given property.
  * @returns A promise that resolves once the members have been removed.
- * @throws `TypeError` or `RangeError` if `room` is missing or a property is invalid.
+ * @throws `TypeError` or `RangeError` if `roomId` is missing or a property is invalid.
  */
 export async function removeMembers(
   rooms: RoomNamespace,
-  who: Removal & { readonly room: string },
+  who: Removal & { readonly roomId: string },
 ): Promise<void> {
-  // Listing `room` explicitly makes it required: each room is a separate object.
-  checkRemoval({ ...who, room: who.room });
+  // Listing `roomId` explicitly makes it required: each room is a separate object.
+  const selector = toSelector({ ...who, roomId: who.roomId }, 'removeMembers()');
   const request = new Request(`https://room${REMOVE_PATH}`, {
     method: 'POST',
-    body: JSON.stringify(who),
+    body: JSON.stringify(selector),
   });
-  const { ok } = await rooms.get(rooms.idFromName(who.room)).fetch(request);
+  const { ok } = await rooms.get(rooms.idFromName(who.roomId)).fetch(request);
   if (!ok)
     throw new TypeError(
       "removeMembers(): rooms is not bound to a signalingRoom(). For a durableRoom(), import removeMembers from '@doyen/room/cloudflare'.",

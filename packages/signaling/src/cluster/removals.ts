@@ -1,7 +1,7 @@
-import type { Removal } from '@doyen/core/websocket';
+import type { Selector } from '../hub/selector.ts';
 
 interface PendingRemoval {
-  readonly who: Removal;
+  readonly who: Selector;
   readonly confirmedBy: Set<string>;
   readonly resolve: () => void;
   readonly reject: (error: Error) => void;
@@ -13,7 +13,7 @@ interface RemovalsHost {
   instances(): string[];
   /** Why that list may be incomplete, if it may. */
   problem(): string | undefined;
-  send(to: string, request: number, who: Removal): void;
+  send(to: string, request: number, who: Selector): void;
 }
 
 /** Repeats each removal until every instance has acknowledged it, or it times out (S28). */
@@ -27,7 +27,7 @@ export class Removals {
     this.#host = host;
   }
 
-  request(who: Removal): Promise<void> {
+  request(who: Selector): Promise<void> {
     if (this.#isClosed) return Promise.reject(new Error(CLOSED));
     return new Promise((resolve, reject) => {
       this.#lastRequest += 1;

@@ -1,5 +1,4 @@
 import { byteLength } from '@doyen/core/internal';
-import type { Removal } from '@doyen/core/websocket';
 import {
   type Arrival,
   type Effect,
@@ -9,6 +8,7 @@ import {
   type SignalOrigin,
   type Verdict,
 } from '../hub/hub.ts';
+import type { Selector } from '../hub/selector.ts';
 import { spreadMsOf } from '../hub/spread.ts';
 import { Traffic, UNSENT_RETRY_MS } from '../hub/traffic.ts';
 import { parseClientMessage, parseEarlyHello, refOf } from '../protocol/client-messages.ts';
@@ -156,12 +156,12 @@ export class SharedHub<C extends object> {
   }
 
   /** Removes members only from the rooms that this instance owns. */
-  remove(who: Removal): Effect<C>[] {
+  remove(who: Selector): Effect<C>[] {
     return this.#route(this.#hub.remove(who));
   }
 
   /** Removes members on all other instances. Rejects unless all of them confirm in time. */
-  removeElsewhere(who: Removal): Promise<void> {
+  removeElsewhere(who: Selector): Promise<void> {
     return this.#instances.remove(who);
   }
 

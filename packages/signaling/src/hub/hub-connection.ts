@@ -1,7 +1,7 @@
-import type { Removal } from '@doyen/core/websocket';
 import type { HelloMessage } from '../protocol/client-messages.ts';
 import type { SignalingLimits } from './limits.ts';
 import type { Member } from './room.ts';
+import type { Selector } from './selector.ts';
 import { Traffic } from './traffic.ts';
 
 /** The persisted state of a connection. Its message rate limits are not persisted. */
@@ -28,7 +28,7 @@ export interface Connection<C> extends Writable<ConnectionState<C>> {
   /** When the client last asked for fresh ICE servers, if it has. */
   renewedAt?: number;
   /** Removals requested while authorization was pending, which the verdict may not reflect. */
-  removals: readonly Removal[];
+  removals: readonly Selector[];
   member: Member<C> | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
- * An event for the `log` hook. `address` and `room` are readable but are omitted when the event is
- * printed or serialized, because a room id may be all that an attacker needs to join.
+ * An event for the `log` hook. `address` and `roomId` are readable but are omitted when the event
+ * is printed or serialized, because a room id may be all that an attacker needs to join.
  */
 export class LogEvent {
   /**
@@ -19,11 +19,11 @@ export class LogEvent {
   declare readonly code?: number;
   /** Why the server closed the socket; missing when the client did. */
   declare readonly reason?: string;
-  readonly #client: Pick<LogEvent, 'address' | 'room'>;
+  readonly #client: Pick<LogEvent, 'address' | 'roomId'>;
 
   constructor(
-    fields: Omit<LogEvent, 'address' | 'room'>,
-    client: Pick<LogEvent, 'address' | 'room'>,
+    fields: Omit<LogEvent, 'address' | 'roomId'>,
+    client: Pick<LogEvent, 'address' | 'roomId'>,
   ) {
     Object.assign(this, fields);
     this.#client = client;
@@ -34,7 +34,8 @@ export class LogEvent {
     return this.#client.address;
   }
 
-  get room(): string {
-    return this.#client.room;
+  /** The room's id, as `authorize` receives it. */
+  get roomId(): string {
+    return this.#client.roomId;
   }
 }

@@ -1,8 +1,8 @@
-import type { Removal } from '@doyen/core/websocket';
 import type { LeftReason, ServerMessage } from '../protocol/protocol.ts';
 import type { Ids } from './ids.ts';
 import type { SignalingLimits } from './limits.ts';
 import { type Member, Room, sourceOf } from './room.ts';
+import type { Selector } from './selector.ts';
 
 export interface PresenceOptions<C> extends Ids {
   readonly limits: SignalingLimits;
@@ -138,7 +138,7 @@ export class HubPresence<C> {
   }
 
   /** Returns the members that match a selector. */
-  find({ room, user, peer }: Removal): readonly Member<C>[] {
+  find({ room, user, peer }: Selector): readonly Member<C>[] {
     const rooms = room === undefined ? [...this.#rooms.values()] : [this.#rooms.get(room)];
     const source = user === undefined ? undefined : sourceOf({ address: '', user });
     return rooms

@@ -363,7 +363,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       const { open, room } = await start('guarded');
       const origin = 'https://app.example';
       await open({ origin }).enter({ token: 'good' });
-      const request = { room, token: 'good', origin, address: '127.0.0.1' };
+      const request = { roomId: room, token: 'good', origin, address: '127.0.0.1' };
       expect(await host.hookCalls()).toEqual([request]);
       const refused = open();
       expect(await refusalOf(refused, { token: 'bad' })).toBe(4401);
@@ -424,12 +424,27 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       const [first, second] = [open(), open()];
       const { peer, resume } = await first.enter({ token: 'mallory' });
       await second.enter({ token: 'mallory' });
-      await host.remove(url, { room, user: 'mallory' });
+      await host.remove(url, { roomId: room, user: 'mallory' });
       expect(await Promise.all([first.closed, second.closed])).toEqual([4401, 4401]);
       expect(await watcher.waitFor('left')).toMatchObject({ peer, reason: 'removed' });
       const again = await open().enter({ token: 'mallory', resume: String(resume) });
       expect(again['peer']).not.toBe(peer);
       await expectAlive(watcher);
+    });
+
+    test('S28b: removing a user from one room leaves them in another', async () => {
+      const { open, url } = await start('named');
+      const member = open();
+      await member.enter({ token: 'alice' });
+
+      await host.remove(url, { roomId: roomIdOf('another'), user: 'alice' });
+      await expectAlive(member);
+    });
+
+    test('S28e: an authorize that reads room admits nobody, and the error names roomId', async () => {
+      const { open } = await start('guessing');
+      expect(await refusalOf(open(), { token: 'any' })).toBe(1013);
+      expect(await host.hookCalls()).toEqual([expect.stringContaining('Read roomId')]);
     });
 
     test('S28: a client whose permission expires resumes with a fresh token and the same id', async () => {

@@ -11,7 +11,7 @@ export interface Host {
   /** Returns the counts for the server at `url`, or for `room` if rooms are hosted separately. */
   metrics(url: string, room: string): Promise<HubMetrics>;
   /** Removes members from a room of the server behind `url`. */
-  remove(url: string, who: Removal & { readonly room: string }): Promise<void>;
+  remove(url: string, who: Removal & { readonly roomId: string }): Promise<void>;
   /** Returns what the hooks have received since the last call. */
   hookCalls(): Promise<unknown[]>;
   /** Returns the console output since the last call. */

@@ -34,6 +34,11 @@ export const OPTIONS = {
     iceServers: () => [{ urls: 5 as unknown as string }],
     onError: (error, where) => void hookCalls.push([where, error instanceof Error]),
   },
+  guessing: {
+    // @ts-expect-error The property is roomId.
+    authorize: ({ room }) => room !== 'staff',
+    onError: (error) => void hookCalls.push(String(error)),
+  },
   /** The token encodes the user and the permission's lifetime in milliseconds. */
   named: {
     authorize: ({ token }) => {

@@ -285,7 +285,7 @@ describe('links', () => {
     await a.until('discovery', () => a.recorder.of('discovery').length > 0);
     const random = vi.spyOn(Math, 'random').mockReturnValue(0);
     onTestFinished(() => random.mockRestore());
-    await room.server.remove({ room: roomIdOf(room.cluster) });
+    await room.server.remove({ roomId: roomIdOf(room.cluster) });
     await a.until('the fault', () => a.faults.includes('signaling-refused'));
     // With no backoff, a retry would have arrived before these two have linked.
     const [b, c] = [room.start('b'), room.start('c')];
