@@ -111,11 +111,11 @@ export class Deployment {
 async function bundleScripts() {
   const readme = (marker) => readSnippet('README.md', marker);
   const job = readme('leadership.lead(');
-  const deviceJob = readme('transport: webrtc(') + job.slice(job.indexOf('await leadership.lead('));
+  const deviceJob = readme('transport: webrtc(') + job.slice(job.indexOf('joining.then('));
   return {
     '/page.js': readFileSync(new URL('page.mjs', import.meta.url), 'utf8'),
     '/room.js': await bundle(readme('joinRoom('), 'room'),
-    '/job.js': await bundle(deviceJob, 'leadership'),
+    '/job.js': await bundle(deviceJob, 'joining'),
   };
 }
 

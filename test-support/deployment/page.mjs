@@ -14,6 +14,7 @@ Object.assign(globalThis, {
   statuses: new Set(),
   notices: [],
   button: {},
+  hint: {},
   output: {
     set value(notice) {
       globalThis.notices.push(notice);

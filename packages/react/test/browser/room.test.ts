@@ -27,6 +27,7 @@ async function bundle(extraOptions: string): Promise<string> {
   const edited = auction
     .replace(/^import .*/gm, '')
     .replace('Auction', 'Edited')
+    .replaceAll('definition', 'editedDefinition')
     .replace('{ price, endsAt', '{ price: 2 * price, endsAt');
   return bundleWithEdit(`${auction}${edited}`, 'Auction');
 }

@@ -13,6 +13,7 @@ Object.assign(globalThis, {
   app,
   checkMail,
   button: document.createElement('button'),
+  hint: document.createElement('p'),
   output: {
     set value(notice: string) {
       app.work.push(notice);

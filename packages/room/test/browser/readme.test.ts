@@ -28,6 +28,14 @@ async function bundle(snippet: string): Promise<string> {
   return outputFiles[0]?.text ?? '';
 }
 
+async function launch(): Promise<ChromiumFixture> {
+  const site = await openSite(new URL('readme-app.ts', import.meta.url));
+  onTestFinished(() => site.close());
+  const browser = await ChromiumFixture.launch(site.origin, 'app');
+  onTestFinished(() => browser.close());
+  return browser;
+}
+
 const readme = (marker: string) => readSnippet('README.md', marker);
 const workOn = (page: Page) => page.evaluate<string[]>('app.work');
 
@@ -36,7 +44,7 @@ const PLACES = [
   { where: 'tabs', snippet: JOB, open: (browser: ChromiumFixture) => browser.open() },
   {
     where: 'devices',
-    snippet: readme('transport: webrtc(') + JOB.slice(JOB.indexOf('await leadership.lead(')),
+    snippet: readme('transport: webrtc(') + JOB.slice(JOB.indexOf('joining.then(')),
     open: (browser: ChromiumFixture) => browser.openDevice(),
   },
 ];
@@ -44,16 +52,13 @@ const PLACES = [
 test.each(PLACES)(
   "J1: the README's job runs on one of three $where, through an error, a crash and a close",
   async ({ snippet, open }) => {
-    const site = await openSite(new URL('readme-app.ts', import.meta.url));
-    onTestFinished(() => site.close());
-    const browser = await ChromiumFixture.launch(site.origin, 'app');
-    onTestFinished(() => browser.close());
-    const content = await bundle(snippet.replace('await leadership.lead(', READY));
+    const browser = await launch();
+    const content = await bundle(snippet + READY);
     const pages: Page[] = [];
     for (let count = 0; count < 3; count += 1) {
       const page = await open(browser);
-      await page.addScriptTag({ content, type: 'module' });
-      await page.waitForFunction('app.hasLeader');
+      await importFromApp(page, content);
+      await page.waitForFunction('app.hasStarted && app.hasLeader');
       pages.push(page);
     }
 
@@ -72,13 +77,60 @@ test.each(PLACES)(
 );
 
 /** Lets the test open each page after the previous one has found its leader. */
-const READY = 'void leadership.waitForLeader().then(() => (app.hasLeader = true));\n$&';
+const READY = `void joining
+  .then(({ leadership }) => leadership.waitForLeader())
+  .then(() => (app.hasLeader = true));`;
+
+/** Runs an entry module that imports `code`, and then sets `app.hasStarted`. */
+async function importFromApp(page: Page, code: string): Promise<void> {
+  const url = await page.evaluate(
+    (text) => URL.createObjectURL(new Blob([text], { type: 'text/javascript' })),
+    code,
+  );
+  await page.addScriptTag({ content: `import '${url}'; app.hasStarted = true;`, type: 'module' });
+}
+
+test("an app that imports the README's job starts even if joining fails, which is logged", async () => {
+  const page = await (await launch()).open();
+  await page.evaluate('void (console.error = (error) => app.work.push(error.message))');
+
+  await importFromApp(page, await bundle(JOB.replace("'mail'", "''")));
+  await page.waitForFunction('app.hasStarted');
+  await expect.poll(() => workOn(page), EVENTUALLY).toEqual([expect.stringContaining('cluster')]);
+});
+
+test("the README's room shows a placeholder, says why it waits, and then clears that", async () => {
+  const browser = await launch();
+  const content = await bundle(`${readme('joinRoom(')} app.room = room;`);
+  const viewOf = (page: Page) =>
+    expect.poll(() => page.evaluate('[hint.textContent, app.room?.status]'), EVENTUALLY);
+  const host = await browser.openDevice();
+  await host.addScriptTag({ content, type: 'module' });
+  await viewOf(host).toEqual(['', 'connected']);
+  await host.evaluate('button.onclick()');
+
+  // A paused page keeps its socket open, so signaling still lists it.
+  const guest = await browser.open(host.url(), 'guest');
+  const session = await host.context().newCDPSession(host);
+  await session.send('Debugger.enable');
+  await session.send('Debugger.pause');
+  await guest.evaluate(`new MutationObserver(() => (app.placeholder ??= hint.textContent))
+    .observe(hint, { childList: true })`);
+  await guest.addScriptTag({ content, type: 'module' });
+  await viewOf(guest).toEqual(['Waiting for the others…', undefined]);
+  expect(await guest.evaluate('app.placeholder')).toBe('Joining…');
+
+  await session.send('Debugger.disable');
+  await viewOf(guest).toEqual(['', 'connected']);
+
+  // With a saved copy, `onProgress` still runs after `joinRoom()` has resolved.
+  await guest.reload();
+  await guest.addScriptTag({ content, type: 'module' });
+  await viewOf(guest).toEqual(['', 'connected']);
+}, 120_000);
 
 test("the README's room is private to its link, and keeps its seat through a close and a reload", async () => {
-  const site = await openSite(new URL('readme-app.ts', import.meta.url));
-  onTestFinished(() => site.close());
-  const browser = await ChromiumFixture.launch(site.origin, 'app');
-  onTestFinished(() => browser.close());
+  const browser = await launch();
   const content = `${await bundle(readme('joinRoom('))}
     const purchase = button.onclick();
     await null;

@@ -1,6 +1,6 @@
 // Runs the guide's Worker on workerd, and its page in this process.
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -10,8 +10,8 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { startWorkerd } from '../../../../scripts/workerd.mjs';
 import { root } from '../../../../scripts/workspace.mjs';
-import { createSecret, joinRoom, type Room } from '../../src/index.ts';
-import { CINEMA, GUIDE, open, snippet } from '../server/guide.ts';
+import { createSecret, defineRoom, joinRoom, type Room } from '../../src/index.ts';
+import { CINEMA, GUIDE, open, snippet, withDefinition } from '../server/guide.ts';
 
 const WORKER = snippet('// worker.ts');
 const ROOM_CLASS = /^export class Room.*^\}\)\) \{\}$/ms;
@@ -22,9 +22,7 @@ async function serve(worker: string, vars: Record<string, string> = {}, definiti
   const config = JSON.parse(String(/\/\/ wrangler.jsonc(.*?)```/s.exec(guide)?.[1]));
   const [{ name, class_name }] = config.durable_objects.bindings;
   const folder = mkdtempSync(path.join(tmpdir(), 'doyen-guide-'));
-  const cinema = path.join(folder, 'cinema.ts');
-  writeFileSync(cinema, definition);
-  const contents = worker.replace("'./cinema.js'", JSON.stringify(cinema));
+  const contents = withDefinition(worker, definition);
   const source = { stdin: { contents, loader: 'ts', resolveDir: import.meta.dirname } } as const;
   const workerd = await startWorkerd({ folder, source, objects: { [name]: class_name }, vars });
   onTestFinished(async () => {
@@ -85,8 +83,8 @@ test("D27: the guide's board has an owner, an editor and a viewer", async () => 
   const board = snippet('// board.ts').replace('const board', 'const cinema');
   const worker = WORKER.replace('() => true', '({ token }) => ({ user: token })');
   const { port } = await serve(worker, {}, board);
-  const { code } = await transform(board, { loader: 'ts' });
-  const { cinema: definition } = await import(`data:text/javascript,${encodeURIComponent(code)}`);
+  const { code } = await transform(board.replace(/^import .*|^export /gm, ''), { loader: 'ts' });
+  const definition = new Function('defineRoom', `${code}; return cinema;`)(defineRoom);
   const visit = async (user: string) => {
     const access = { server: `ws://127.0.0.1:${port}`, user, token: () => user, WebSocket };
     const room = await joinRoom({ ...definition, ...access, cluster: 'board', persist: false });

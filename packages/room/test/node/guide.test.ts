@@ -1,22 +1,21 @@
 // Runs the guide's servers with node, and its pages in this process.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { build } from 'esbuild';
 import { expect, type TestContext, test, vi } from 'vitest';
 import { root } from '../../../../scripts/workspace.mjs';
 import { createSecret } from '../../src/index.ts';
-import { CINEMA, GUIDE, open, snippet } from '../server/guide.ts';
+import { GUIDE, open, snippet, withDefinition } from '../server/guide.ts';
 import { createFolder, SOON } from '../server/site.ts';
 import { FOR_NODE } from './process.ts';
 
 /** Bundles a server that prints its port first, and returns a function that starts it. */
 async function prepare(context: TestContext, code: string) {
   const cwd = realpathSync(createFolder(context));
-  writeFileSync(path.join(cwd, 'cinema.js'), CINEMA);
-  const contents = code.replace("'./cinema.js'", JSON.stringify(path.join(cwd, 'cinema.js')));
+  const contents = withDefinition(code);
   const stdin = { contents, loader: 'ts', resolveDir: import.meta.dirname } as const;
   await build({ ...FOR_NODE, stdin, outfile: path.join(cwd, 'server.mjs') });
   return async () => {

@@ -9,10 +9,7 @@ const SEATS = { red: 'ann', blue: 'bob' };
 /** Runs the guide's code on three simulated devices, and seats two of them. */
 async function startGame(nodes = ['ann', 'bob', 'eve']) {
   const sim = simulateMode('devices', { nodes });
-  const source = readSnippet('docs/guide/game.md', 'joinRoom(').replace(
-    /^import .*|^export /gm,
-    '',
-  );
+  const source = readSnippet('docs/guide/game.md', 'joinRoom(').replace(/^import .*/gm, '');
   const { code } = await transform(source, { loader: 'ts' });
   const body = `return (async () => { ${code}; return Object.assign(game, { isFree, roll }); })()`;
   const notices: string[] = [];

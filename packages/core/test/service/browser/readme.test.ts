@@ -44,6 +44,9 @@ function withNode(snippet: string): string {
   return `await app.join({ cluster: 'orders' });\n${snippet}`;
 }
 
+/** Makes a snippet wait for its stream, which does end in these tests. */
+const awaitStream = (snippet: string) => snippet.replace(/^(show\w+\(\)).*/m, 'await $1;');
+
 const FEED = `
 const feed = state(node, 'feed', { items: [] as string[] });
 feed.subscribe((value) => show(value)); // in every tab
@@ -75,7 +78,7 @@ describe.each(['tabs', 'WebRTC with latency'])('the services guide over %s', (pl
   });
 
   it('L3, L7: both members insert a row and stream the changes', async () => {
-    const snippet = withNode(readSnippet(GUIDE, 'insertOnce'));
+    const snippet = withNode(awaitStream(readSnippet(GUIDE, 'insertOnce')));
     const [first, second] = [await open('a'), await open('b')];
     expect(await run(first, snippet)).toEqual([{ id: 7 }]);
     expect(await run(second, snippet)).toEqual([{ id: 7 }, { id: 7 }]);
@@ -101,7 +104,7 @@ describe.each(['tabs', 'WebRTC with latency'])('the services guide over %s', (pl
     await node.leadership.waitForLeader();`);
     const [first, second] = [await open('a'), await open('b')];
     for (const tab of [first, second]) await run(tab, define);
-    const output = run(second, readSnippet(GUIDE, 'log.read('));
+    const output = run(second, awaitStream(readSnippet(GUIDE, 'log.read(')));
     await expect.poll(() => second.evaluate(() => app.output), EVENTUALLY).toHaveLength(1);
     await first.evaluate(() => node.leave());
     expect(await output).toEqual([{ id: 1 }, { id: 2 }]);
