@@ -1,5 +1,7 @@
 // The pages and the Durable Object both run this file.
-export const cinema = {
+import { defineRoom } from '@doyen/room';
+
+export const cinema = defineRoom({
   initial: { sold: {} },
   actions: {
     buy(draft, seat, call) {
@@ -7,4 +9,4 @@ export const cinema = {
       draft.sold[seat] = call.from.user;
     },
   },
-};
+});

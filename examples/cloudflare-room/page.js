@@ -1,3 +1,4 @@
+// The page's entry module.
 import { joinRoom } from '@doyen/room';
 import { cinema } from './cinema.js';
 

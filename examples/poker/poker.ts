@@ -1,4 +1,4 @@
-import { joinRoom, type RoomOptions } from '@doyen/room';
+import { defineRoom, joinRoom, type RoomOptions } from '@doyen/room';
 
 export const DECK = [1, 2, 3, 5, 8, 13, 21];
 export const ROUND_MS = 60_000;
@@ -38,58 +38,58 @@ const initial: Poker = {
 export type PokerRoom = Awaited<ReturnType<typeof joinPoker>>;
 export type PokerOptions = Omit<RoomOptions<Poker, never>, 'initial' | 'actions' | 'overwrite'>;
 
+export const joinPoker = (options: PokerOptions) => joinRoom({ ...options, ...definition });
+
 // Every input names its story or round, so a call that is replayed after a merge cannot hit
 // another.
-export const joinPoker = (options: PokerOptions) =>
-  joinRoom({
-    ...options,
-    initial,
-    // The first three replace a round that timers and other votes keep changing, so they check for
-    // conflicts themselves. The others are idempotent: it is no conflict if the other side has done
-    // the same.
-    overwrite: ['start', 'reveal', 'accept', 'sit', 'moveToTop'],
-    actions: {
-      sit(poker, name: string, call) {
-        poker.players[call.from.user] = name;
-      },
-      add(poker, title: string, call) {
-        poker.stories.push({ id: call.id, title, estimate: null });
-      },
-      moveToTop(poker, story: string) {
-        const moved = storyOf(poker, story);
-        poker.stories = [moved, ...poker.stories.filter(({ id }) => id !== story)];
-      },
-      remove(poker, story: string, call) {
-        poker.stories = poker.stories.filter(({ id }) => id !== story);
-        if (poker.round?.story !== story) return;
-        poker.round = null;
-        call.cancel('reveal');
-      },
-      start(poker, { story, after }: { story: string; after: string | null }, call) {
-        const { id } = storyOf(poker, story);
-        if (poker.round && poker.round.id !== after) throw new Error('Another round has started.');
-        const endsAt = call.now + ROUND_MS;
-        poker.round = { id: call.id, story: id, endsAt, isRevealed: false, votes: {} };
-        call.cancel('reveal');
-        call.after(ROUND_MS, 'reveal', call.id);
-      },
-      vote(poker, { round, points }: { round: string; points: number }, call) {
-        if (poker.round?.id !== round || poker.round.isRevealed)
-          throw new Error('Your vote arrived after the round had ended.');
-        poker.round.votes[call.from.user] = points;
-      },
-      reveal(poker, round: string) {
-        if (poker.round?.id === round) poker.round.isRevealed = true;
-      },
-      accept(poker, { story, points }: { story: string; points: number }, call) {
-        const accepted = storyOf(poker, story);
-        if (call.isReplay && (accepted.estimate ?? points) !== points)
-          throw new Error(`The others have estimated "${accepted.title}" differently.`);
-        accepted.estimate = points;
-        if (poker.round?.story === story && poker.round.isRevealed) poker.round = null;
-      },
+const definition = defineRoom({
+  initial,
+  // The first three replace a round that timers and other votes keep changing, so they check for
+  // conflicts themselves. The others are idempotent: it is no conflict if the other side has done
+  // the same.
+  overwrite: ['start', 'reveal', 'accept', 'sit', 'moveToTop'],
+  actions: {
+    sit(poker, name: string, call) {
+      poker.players[call.from.user] = name;
     },
-  });
+    add(poker, title: string, call) {
+      poker.stories.push({ id: call.id, title, estimate: null });
+    },
+    moveToTop(poker, story: string) {
+      const moved = storyOf(poker, story);
+      poker.stories = [moved, ...poker.stories.filter(({ id }) => id !== story)];
+    },
+    remove(poker, story: string, call) {
+      poker.stories = poker.stories.filter(({ id }) => id !== story);
+      if (poker.round?.story !== story) return;
+      poker.round = null;
+      call.cancel('reveal');
+    },
+    start(poker, { story, after }: { story: string; after: string | null }, call) {
+      const { id } = storyOf(poker, story);
+      if (poker.round && poker.round.id !== after) throw new Error('Another round has started.');
+      const endsAt = call.now + ROUND_MS;
+      poker.round = { id: call.id, story: id, endsAt, isRevealed: false, votes: {} };
+      call.cancel('reveal');
+      call.after(ROUND_MS, 'reveal', call.id);
+    },
+    vote(poker, { round, points }: { round: string; points: number }, call) {
+      if (poker.round?.id !== round || poker.round.isRevealed)
+        throw new Error('Your vote arrived after the round had ended.');
+      poker.round.votes[call.from.user] = points;
+    },
+    reveal(poker, round: string) {
+      if (poker.round?.id === round) poker.round.isRevealed = true;
+    },
+    accept(poker, { story, points }: { story: string; points: number }, call) {
+      const accepted = storyOf(poker, story);
+      if (call.isReplay && (accepted.estimate ?? points) !== points)
+        throw new Error(`The others have estimated "${accepted.title}" differently.`);
+      accepted.estimate = points;
+      if (poker.round?.story === story && poker.round.isRevealed) poker.round = null;
+    },
+  },
+});
 
 function storyOf({ stories }: Poker, id: string): Story {
   const story = stories.find((each) => each.id === id);

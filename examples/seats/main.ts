@@ -1,3 +1,5 @@
+// The page's entry module. Its exports are only for the tests, because importing a module that has
+// a top-level `await` can throw in WebKit.
 import { tabKey } from '@doyen/core/tabs';
 import { addFaultButtons } from './faults.ts';
 import { withOfflineSwitch } from './offline-switch.ts';

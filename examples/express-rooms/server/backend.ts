@@ -16,7 +16,7 @@ export async function createBoard(server: string, { id, owner, title }: Listing)
   try {
     await room.actions.create({ owner, title }, { final: true });
   } finally {
-    await room.node.leave();
+    await room.leave();
   }
 }
 
@@ -26,7 +26,7 @@ export async function addCard(server: string, id: string, title: string) {
     const bottom = Math.max(0, ...Object.values(room.value.cards).map((card) => card.position.y));
     await room.actions.add({ title, position: { x: 130, y: bottom + 90 } }, { final: true });
   } finally {
-    await room.node.leave();
+    await room.leave();
   }
 }
 

@@ -149,7 +149,7 @@ function forgeCall(page: Page, cluster: string, user: string, token?: string) {
     const server = 'ws://' + location.host + '/rooms';
     const room = await joinRoom({ ...definition, ...options, server, ...(token && { token: () => token }) });
     const card = { title: 'Forged', position: { x: 0, y: 0 } };
-    await room.actions.add(card, { final: true }).finally(() => room.node.leave());
+    await room.actions.add(card, { final: true }).finally(() => room.leave());
   })().catch((error) => error.code ?? error.message)`);
 }
 

@@ -1,20 +1,19 @@
 import type { DoyenNode } from '@doyen/core';
 import { useNode } from '@doyen/react';
 import { useReplicated, useReplicatedReady } from '@doyen/react/room';
-import { replicated } from '@doyen/room/replicated';
+import { type Actions, replicated } from '@doyen/room/replicated';
 import { useMemo, useState } from 'react';
 
 const initial: { sold: Record<string, string> } = { sold: {} };
+const actions = {
+  buy(draft, seat: string, call) {
+    if (draft.sold[seat]) throw new Error('Seat taken');
+    draft.sold[seat] = call.from.id;
+  },
+} satisfies Actions<typeof initial>;
 
 export function openSeats(node: DoyenNode) {
-  return replicated(node, 'seats', initial, {
-    actions: {
-      buy(draft, seat: string, call) {
-        if (draft.sold[seat]) throw new Error('Seat taken');
-        draft.sold[seat] = call.from.id;
-      },
-    },
-  });
+  return replicated(node, 'seats', initial, { actions });
 }
 
 function useSeats() {
