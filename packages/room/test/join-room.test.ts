@@ -1,10 +1,10 @@
-import { MemoryNetwork, memory } from '@doyen/core';
+import { MemoryNetwork, memory, type TransportHandler } from '@doyen/core';
 import { memoryStore } from '@doyen/core/store';
 import { createSignalingServer } from '@doyen/signaling/node';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, expectTypeOf, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { UNUSED_RTC } from '../../webrtc/test/fixtures.ts';
-import { createSecret, joinRoom } from '../src/index.ts';
+import { createSecret, defineRoom, joinRoom } from '../src/index.ts';
 
 function counter(step = 1, network = new MemoryNetwork()) {
   const finished = new AbortController();
@@ -47,13 +47,30 @@ test.each([
   [{ signaling: 'https://example.com' }, /signaling must be/],
   [{ secret: undefined }, /secret/],
   [{ version: -1 }, /version must be/],
-])('rejects %o and leaves nothing open', async (invalid, message) => {
-  const transport = memory({ network: new MemoryNetwork() });
-  const [start, close] = [vi.spyOn(transport, 'start'), vi.spyOn(transport, 'close')];
-  const options = { ...counter(), wrapTransport: () => transport, ...invalid };
-  await expect(joinRoom(options as ReturnType<typeof counter>)).rejects.toThrow(message);
-  expect(close.mock.calls.length > 0).toBe(start.mock.calls.length > 0);
-});
+  [{ cluster: '' }, /cluster must be/],
+  [{ user: 7 }, /user must be .*got 7/],
+  [{ overwrite: ['ad'] }, /overwrite names "ad"/],
+  [{ initial: { at: new Date(0) } }, /Date/],
+  [{ actions: { add: 1 } }, /actions.add must be/],
+  [{ maxLinks: 0 }, /maxLinks must be/],
+  [{ iceTransportPolicy: 'relay', iceServers: [] }, /needs a turn:/],
+  [{ detection: { heartbeatIntervalMs: 9000 } }, /heartbeatIntervalMs must be/],
+  [{ preferVisible: true }, /preferVisible must be/],
+  [{ meta: () => 1 }, /meta must be/],
+  [{ store: memoryStore() }, /store requires a stable id/],
+  [{ wrapTransport: undefined }, /RTCPeerConnection is not available/],
+])(
+  'D2a: rejects an invalid option under its own name, and opens nothing (%#)',
+  async (invalid, message) => {
+    const transport = memory({ network: new MemoryNetwork() });
+    const start = vi.spyOn(transport, 'start');
+    const options = { ...counter(), wrapTransport: () => transport, ...invalid };
+    const joining = joinRoom(options as ReturnType<typeof counter>);
+    await expect(joining).rejects.toThrow(message);
+    await expect(joining).rejects.toThrow(/^joinRoom\(\): /);
+    expect(start).not.toHaveBeenCalled();
+  },
+);
 
 test('an abort while waiting for the state rejects with its reason', async () => {
   const signal = AbortSignal.timeout(50);
@@ -81,6 +98,66 @@ test('forget() also leaves', async () => {
   await room.forget();
   expect(room.node.state).toBe('left');
   await expect(room.actions.add()).rejects.toMatchObject({ code: 'left' });
+});
+
+test('R24d: leave() closes the room, tells its subscribers, and keeps its copy', async () => {
+  const options = { ...counter(), persist: true, id: 'phone', store: memoryStore() };
+  const room = await joinRoom(options);
+  await room.actions.add();
+  const statuses: string[] = [];
+  room.subscribe(() => statuses.push(room.status));
+
+  await room.leave();
+  await room.leave();
+  expect(statuses).toEqual(['connected', 'closed']);
+  await expect(room.actions.add()).rejects.toMatchObject({ code: 'left' });
+  expect((await joinRoom(options)).value.count).toBe(1);
+});
+
+test('R24e: onProgress reports an unreachable host while joinRoom() still waits', async () => {
+  const host = { id: 'host', instance: 'host', isAway: false };
+  const start = (handler: TransportHandler) => handler.discovery(1, [host]);
+  const wrapTransport = () => Object.assign(memory(), { start });
+  const first = await new Promise((resolve) => {
+    const onProgress = (...report: unknown[]) => resolve(report);
+    joinRoom({ ...counter(), joinGraceMs: 100, wrapTransport, onProgress }).then(resolve, resolve);
+  });
+  expect(first).toEqual([0, { unreachable: 1 }]);
+});
+
+test('defineRoom() returns its argument, with inferred types', async () => {
+  const cinema = defineRoom({
+    initial: { sold: {} as Record<string, string> },
+    actions: { buy: (draft, seat: string, call) => (draft.sold[seat] = call.from.user) },
+    overwrite: ['buy'],
+  });
+  expect(defineRoom(cinema)).toBe(cinema);
+  // @ts-expect-error This is not an action.
+  defineRoom({ ...cinema, overwrite: ['sell'] });
+
+  const room = await joinRoom({ ...counter(), ...cinema, user: 'ada' });
+  expectTypeOf(room.actions.buy).returns.resolves.toBeString();
+  expect(await room.actions.buy('A1')).toBe('ada');
+});
+
+test.each([
+  [true, () => 'stale'],
+  [false, () => crypto.randomUUID()],
+])("D3f: signaling's denial says whether the token was repeated (%s)", async (isSame, token) => {
+  const server = createSignalingServer({ authorize: () => false });
+  const { url: signaling } = await server.listen();
+  onTestFinished(() => server.close({ spreadMs: 0 }));
+  const { wrapTransport: _memory, ...options } = counter();
+  const network = { signaling, rtc: UNUSED_RTC, WebSocket, token, joinGraceMs: 0 };
+  const { node } = await joinRoom({ ...options, ...network });
+
+  const denial = await new Promise<string>((resolve) => {
+    node.addEventListener(
+      'fault',
+      ({ code, message }) => code === 'access-denied' && resolve(message),
+    );
+  });
+  expect(denial.includes('token() returned the same string')).toBe(isSame);
 });
 
 test('`previous` keeps the room and replaces its actions', async () => {

@@ -89,7 +89,7 @@ describe('a node', () => {
     await cluster.pass(2000);
     expect(seen).toEqual([{ color: 'red' }]);
     expect(() => a?.node.setMeta('x'.repeat(1023))).toThrow(
-      new RangeError('meta must be at most 1024 bytes of JSON, got 1025'),
+      new RangeError('setMeta(): meta must be at most 1024 bytes of JSON, got 1025'),
     );
     expect(() => a?.node.setMeta(() => 1)).toThrow(TypeError);
   });

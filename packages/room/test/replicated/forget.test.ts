@@ -21,7 +21,7 @@ describe.each(MODES)('forget() (%s)', (mode) => {
         undefined,
         'left',
       ]);
-      expect([old.status, old.pending, old.online]).toEqual(['connecting', 0, []]);
+      expect([old.status, old.pending, old.online]).toEqual(['closed', 0, []]);
       expect(await drive(sim, list(other).actions.add('b'), 3000)).toBe(2);
       expect(list(other).online).toHaveLength(mode === 'tabs' ? 1 : 2);
       expect(list(id)).not.toBe(old);

@@ -97,7 +97,7 @@ describe.each(MODES)('%s', (mode) => {
     expect(app('n1').value).toHaveLength(6);
   });
 
-  test('R24: status is connecting until ready, during a failover and after leaving', async () => {
+  test('R24: status is connecting until ready and during a failover, and closed after leaving', async () => {
     const { sim, list, leader, followers } = await room(mode);
     const replica = list(sim.add('n4').id);
     const seen = [replica.status];
@@ -111,7 +111,9 @@ describe.each(MODES)('%s', (mode) => {
     await sim.run(1000);
     sim.leave('n4');
     await sim.run(1000);
-    expect(seen).toEqual(['connecting', 'connected', 'connecting', 'connected', 'connecting']);
+    // A device has no coordinator while it waits for the others to acknowledge its leave.
+    const leaving = mode === 'tabs' ? ['closed'] : ['connecting', 'closed'];
+    expect(seen).toEqual(['connecting', 'connected', 'connecting', 'connected', ...leaving]);
   });
 
   test('R25: a user outlives its pages, and is online while one of them responds', async () => {

@@ -58,6 +58,16 @@ it.each([
   expect([...connectedValues]).toEqual(['sold']);
 });
 
+it('R24e: a guest learns within about 3 s that it cannot reach the host', async () => {
+  const { sim } = await room('devices', { nodes: 1 });
+  sim.pause('n1');
+  const list = listOn(sim, sim.add('guest').id);
+  const counts: number[] = [];
+  list.subscribe(() => counts.push(list.unreachable));
+  await sim.run(3200);
+  expect([counts.at(-1), list.isReady]).toEqual([1, false]);
+});
+
 it.each([false, true])('R24a: an ordinary join does not flicker (relayed: %s)', async (isCut) => {
   const { sim } = await room('devices', { nodes: 2, latencyMs: [50, 200] });
   sim.add('guest');

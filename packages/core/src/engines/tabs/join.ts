@@ -34,7 +34,7 @@ import { testDouble } from './test-double.ts';
  * @throws {@link DoyenError} `unsupported` outside a browser, such as during server rendering.
  * @example
  * const node = await join({ cluster: 'my-app' });
- * await node.leadership.lead((term) => pollServer(term.signal));
+ * node.leadership.lead((term) => pollServer(term.signal)).catch(console.error);
  */
 export async function join(options: JoinTabsOptions): Promise<DoyenNode> {
   checkRequired(RULES, options, ['cluster'], 'join()');
@@ -71,7 +71,7 @@ export function createTabsNode(options: JoinTabsOptions, browser: Browser): Doye
     link: 'self',
     visibility: 'visible',
     candidate,
-    meta: plainMeta(options.meta),
+    meta: plainMeta(options.meta, 'join()'),
   };
   const { hangTimeoutMs = DEFAULT_HANG_TIMEOUT_MS } = options;
   const engine = new TabsEngine(browser, cluster, self, {

@@ -15,6 +15,8 @@ import {
 
 /** The application's code for a state. */
 export interface Definition {
+  /** The function that the application has called, such as `joinRoom()`, for error messages. */
+  readonly operation: string;
   readonly name: string;
   readonly initialValue: Json;
   readonly actions: Actions<unknown>;

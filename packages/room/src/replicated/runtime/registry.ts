@@ -46,7 +46,7 @@ class Registry implements Feature {
     if (!definition.persist && this.#node.engine.topology.kind !== 'devices') {
       throw new DoyenError(
         'unsupported',
-        'replicated(): persist: false works only among devices. Tabs and quorum() commit by storing the state. Use shared() for a value in memory, or call forget() when you are done.',
+        `${definition.operation}: persist: false works only among devices. Tabs and quorum() commit by storing the state. Use shared() for a value in memory, or call forget() when you are done.`,
       );
     }
     // A state that is closed while its node runs has been forgotten, and can be opened afresh.
