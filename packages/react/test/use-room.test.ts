@@ -7,6 +7,7 @@ import {
   usePresence,
   useRoom,
   useRoomProgress,
+  useRoomUnreachable,
 } from '@doyen/react/room';
 import { joinRoom } from '@doyen/room';
 import type { ActionContext } from '@doyen/room/replicated';
@@ -273,6 +274,23 @@ test('W20: keeps showing the saved copy of a full room, with an error', async ()
   await waitFor(() => expect(latest().error).toMatchObject({ code: 'room-full' }));
   act(() => void latest().actions.add(1));
   expect(latest()).toMatchObject({ preview: { count: 1 }, error: { code: 'room-full' } });
+  expect(latest().status).toBe('closed');
+});
+
+test('R24e: reports an unreachable host while the room is still null', async () => {
+  const start = vi.fn<(handler: TransportHandler) => void>((handler) =>
+    handler.discovery(1, [{ id: 'host', instance: 'host', isAway: false }]),
+  );
+  const wrapTransport = () => Object.assign(memory({ network }), { start });
+  const room = { ...settings(), wrapTransport, joinGraceMs: 100, initial: {}, actions: {} };
+  const { result } = renderHook(() => [
+    useRoom(cluster, (options) => joinRoom({ ...options, ...room }))?.status,
+    useRoomUnreachable(cluster),
+  ]);
+  await waitFor(() => expect(result.current).toEqual([undefined, 1]));
+
+  start.mock.lastCall?.[0].discovery(0, []);
+  await waitFor(() => expect(result.current).toEqual(['connected', 0]));
 });
 
 function Counter({ join }: { join: ReturnType<typeof counterOf> }) {
