@@ -7,6 +7,7 @@ import pg from 'pg';
 import { createServer as createVite } from 'vite';
 import { expect, type TestContext, test, vi } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
+import { durableRoom } from '../../src/cloudflare/index.ts';
 import { joinRoom } from '../../src/index.ts';
 import { createRoomServer, type RoomServerOptions, roomIdOf } from '../../src/node/index.ts';
 import { createFolder, knock, SOON, visitorsOf } from '../server/site.ts';
@@ -194,6 +195,12 @@ test('D32: close() reports the last change', async (context) => {
   for (const item of ['a', 'b', 'c']) await ann.actions.add(item);
   await rooms.close();
   expect(onChange.mock.lastCall?.[0].value).toEqual(['a', 'b', 'c']);
+});
+
+test('D31b: a wildcard in origins is an error as either server starts', () => {
+  const options = { ...LIST, origins: ['https://*.vercel.app'] };
+  expect(() => createRoomServer(options)).toThrow('createRoomServer(): origins are exact');
+  expect(() => durableRoom(() => options)).toThrow('durableRoom(): origins are exact');
 });
 
 test('refuses invalid options and arguments', async (context) => {
