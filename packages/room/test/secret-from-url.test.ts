@@ -1,11 +1,37 @@
 import { JSDOM } from 'jsdom';
-import { expect, onTestFinished, test, vi } from 'vitest';
-import { createSecret, secretFromUrl } from '../src/index.ts';
+import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { createSecret } from '../src/index.ts';
+
+let secretFromUrl: () => string;
+let loads = 0;
+
+// The module remembers its page's secret, so each test needs an instance of its own.
+beforeEach(async () => {
+  const source = new URL(`../src/secret-from-url.ts?load=${++loads}`, import.meta.url);
+  ({ secretFromUrl } = await import(source.href));
+});
+
+/** Lets the checks that a navigation has scheduled run, and those that they schedule in turn. */
+async function settle() {
+  for (let turn = 0; turn < 3; turn++) await new Promise((resolve) => setTimeout(resolve));
+}
+
+function navigate(url: string) {
+  history.pushState(null, '', url);
+  return settle();
+}
 
 function visit(url: string) {
   const { window } = new JSDOM('<base href="/assets/">', { url });
-  onTestFinished(() => window.close());
-  vi.stubGlobal('location', window.location);
+  onTestFinished(() => settle().then(() => window.close()));
+
+  // The properties of a real `location` cannot be replaced.
+  const reload = vi.fn();
+  const handler: ProxyHandler<object> = {
+    get: (_, name) => (name === 'reload' ? reload : Reflect.get(window.location, name)),
+    set: (_, name, value) => Reflect.set(window.location, name, value),
+  };
+  vi.stubGlobal('location', new Proxy({}, handler));
   vi.stubGlobal('history', window.history);
   vi.stubGlobal('addEventListener', window.addEventListener.bind(window));
 }
@@ -53,6 +79,47 @@ test.each([43, 35])('reloads for %i pasted characters of an invitation, on any r
   page.dispatchEvent(new Event('hashchange'));
   expect(reload).toHaveBeenCalledOnce();
 });
+
+test.each(['/room', '/other'])('R50: reloads for a router’s invitation to %s', async (path) => {
+  visit('https://app.example/room');
+  secretFromUrl();
+  await navigate('/help');
+  await navigate(`${path}#${createSecret()}`);
+  expect(location.reload).toHaveBeenCalledOnce();
+});
+
+test('R50: reloads when another route creates a secret, since the first room may be open', () => {
+  visit('https://app.example/room');
+  const first = secretFromUrl();
+  history.pushState(null, '', '/other');
+  expect(secretFromUrl()).not.toBe(first);
+  expect(location.reload).toHaveBeenCalledOnce();
+});
+
+test('R50a: keeps the link on each of the room’s routes, without reloading', async () => {
+  visit('https://app.example/room');
+  const secret = secretFromUrl();
+  await navigate(`/callback#access_token=${createSecret()}`);
+  for (const url of [`/settings#${secret}`, '/settings?tab=2', '/room']) {
+    await navigate(url);
+    expect(location.hash).toBe(`#${secret}`);
+  }
+  expect(location.reload).not.toHaveBeenCalled();
+});
+
+test.each(['pricing', `${'aB3'.repeat(14)}!`])(
+  'R50a: a first visit to #%s throws, and reloads only for a new link',
+  async (fragment) => {
+    visit(`https://app.example/room#${fragment}`);
+    expect(secretFromUrl).toThrow(RangeError);
+    await navigate(location.href);
+    expect(location.hash).toBe(`#${fragment}`);
+    expect(location.reload).not.toHaveBeenCalled();
+
+    await navigate(`/room#${createSecret()}`);
+    expect(location.reload).toHaveBeenCalledOnce();
+  },
+);
 
 test('says that a link was truncated', () => {
   visit(`https://app.example/truncated#${createSecret().slice(0, 20)}`);
