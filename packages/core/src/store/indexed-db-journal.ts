@@ -3,11 +3,14 @@ import type { Journal } from '../base/journal.ts';
 import { EvictionError } from './eviction-error.ts';
 import { deleteDatabase, openDatabase, untilCommitted } from './indexed-db.ts';
 
+// A Worker that imports `defineRoom()` loads these published types without the DOM's, so they must
+// not name any of IndexedDB's.
 export interface IndexedDbJournalOptions {
   readonly prefix?: string;
+  /** @internal */
   readonly getFactory?: () => IDBFactory;
   /** A `relaxed` write survives a crash of the browser, but not necessarily a power failure. */
-  readonly durability?: IDBTransactionDurability;
+  readonly durability?: 'strict' | 'relaxed';
 }
 
 /**
