@@ -89,7 +89,7 @@ async function deploy(context: TestContext, location: string) {
 
 async function startServer(context: TestContext) {
   const server = readSnippet(GUIDE, '// server.ts').replace(
-    'await rooms.listen({ port: 8787 })',
+    'void rooms.listen({ port: 8787 })',
     'process.send(await rooms.listen({ port: 0 }))',
   );
   const cwd = createFolder(context);
