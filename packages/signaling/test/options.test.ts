@@ -44,7 +44,7 @@ describe('server options', () => {
       'origins',
       { origins: ['https://app.example/'] },
       TypeError,
-      `origins[0] must be 'https://host[:port]' with no path or trailing slash, got "https://app.example/"`,
+      `origins[0] must be 'scheme://host[:port]' with no path or trailing slash, got "https://app.example/"`,
     ],
     [
       'backplane',
@@ -193,3 +193,22 @@ describe('client options', () => {
     },
   );
 });
+
+test.each(['null', 'file://', 'localhost:5173', 'capacitor://localhost/', 'https://a.example:443'])(
+  'S23b: %s cannot be listed as an origin',
+  (origin) => {
+    expect(() => createSignalingServer({ origins: [origin] })).toThrow('origins[0] must be');
+  },
+);
+
+test.each(['https://*.vercel.app', '*.vercel.app', 'http://localhost:*', 'moz-extension://*', '*'])(
+  'S23b: the wildcard in %s is an error that points to authorize',
+  (origin) => {
+    const options = { origins: ['https://app.example', origin] };
+    const Room = signalingRoom(() => options);
+    const message = /origins are exact.*origin that authorize receives/;
+
+    expect(() => createSignalingServer(options)).toThrow(message);
+    expect(() => new Room({} as never, {})).toThrow(message);
+  },
+);

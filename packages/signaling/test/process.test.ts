@@ -145,8 +145,13 @@ test.each([
   ['METRICS_PORT', '-1', 'METRICS_PORT must be 0 to 65535, got "-1"'],
   [
     'ORIGINS',
+    'capacitor://localhost,https://*.vercel.app',
+    `createSignalingServer(): origins are exact, so "https://*.vercel.app" would match nothing. List each origin, or pass origins: '*' to createSignalingServer() and check the origin that authorize receives.`,
+  ],
+  [
+    'ORIGINS',
     'https://app.example/',
-    `createSignalingServer(): origins[0] must be 'https://host[:port]' with no path or trailing slash, got "https://app.example/"`,
+    `createSignalingServer(): origins[0] must be 'scheme://host[:port]' with no path or trailing slash, got "https://app.example/"`,
   ],
 ])(
   'S16: the command reports an invalid %s without waiting for Redis',

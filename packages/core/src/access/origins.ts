@@ -1,28 +1,47 @@
-import { checkValue, parseUrl, type Rule } from '../base/validation.ts';
+import { checkValue, formatValue, parseUrl, type Rule } from '../base/validation.ts';
 
 /**
- * The exact origins that may connect, or `'*'` for any. This only restricts browsers, since other
- * clients can omit the `Origin` header.
+ * The exact origins that may connect, such as `https://app.example` or `capacitor://localhost`, or
+ * `'*'` for any. This only restricts browsers, since other clients can omit the `Origin` header.
  */
 export type Origins = readonly string[] | '*';
 
 const ORIGIN: Rule = {
-  expected: "'https://host[:port]' with no path or trailing slash",
-  isMet: (text) => typeof text === 'string' && parseUrl(text)?.origin === text,
+  expected: "'scheme://host[:port]' with no path or trailing slash",
+  isMet(text) {
+    // `url.origin` would be 'null' for an app's own scheme, such as Capacitor's or an extension's.
+    const url = typeof text === 'string' ? parseUrl(text) : null;
+    return url !== null && url.host !== '' && text === `${url.protocol}//${url.host}`;
+  },
 };
 
 /** The rule for the option. {@link checkOrigins} checks each entry. */
 export const ORIGINS: Rule = {
   type: 'string',
-  expected: "'*' or an array of 'https://host[:port]'",
+  expected: "'*' or an array of 'scheme://host[:port]'",
   isMet: (value) => value === '*' || Array.isArray(value),
 };
 
 /** @throws TypeError naming the first entry that is not an origin. */
 export function checkOrigins(origins: Origins | undefined, operation: string): void {
   if (origins === undefined || origins === '*') return;
-  for (const [index, origin] of origins.entries())
+
+  checkNoWildcard(origins, operation);
+  for (const [index, origin] of origins.entries()) {
     checkValue(`origins[${index}]`, origin, ORIGIN, operation);
+  }
+}
+
+/** @throws TypeError for an entry with a wildcard, which is a valid URL but would match no page. */
+export function checkNoWildcard(origins: unknown, operation: string): void {
+  const pattern =
+    Array.isArray(origins) &&
+    origins.find((origin) => typeof origin === 'string' && origin.includes('*'));
+  if (!pattern) return;
+
+  throw new TypeError(
+    `${operation}: origins are exact, so ${formatValue(pattern)} would match nothing. List each origin, or pass origins: '*' to ${operation} and check the origin that authorize receives.`,
+  );
 }
 
 /** Checks a request's origin. Without an allowlist, it must match the server's host and port. */

@@ -40,9 +40,7 @@ export function applicationTests(start: StartSite): void {
 
     const room = roomIdOf('list');
     for (const who of [{ room }, { room, user: 'ann' }, { room, roomId: room }]) {
-      expect(await site.ask('removeMatching', undefined, who)).toMatch(
-        /^TypeError.*"room".*roomId/,
-      );
+      expect(await site.ask('removeMatching', who)).toMatch(/^TypeError.*"room".*roomId/);
     }
     await ann.actions.add('still here', { final: true });
   });
@@ -66,8 +64,10 @@ export function applicationTests(start: StartSite): void {
     await site.deploy({ ORIGINS: '"*"' });
     expect(await cookieFrom(own)).toBe('id=1');
     expect(await cookieFrom(other)).toBe(undefined);
-    await site.deploy({ ORIGINS: JSON.stringify([other]) });
+    expect((await site.ask('requests')).at(-1).origin).toBe(other);
+    await site.deploy({ ORIGINS: JSON.stringify([other, 'capacitor://localhost']) });
     expect(await cookieFrom(other)).toBe('id=1');
+    expect(await cookieFrom('capacitor://localhost')).toBe('id=1');
     expect(await cookieFrom(local)).toBe(4403);
   });
 

@@ -6,7 +6,7 @@ import { connectSignaling, type SignalingClient } from '../../src/internal.ts';
 import { once, until } from '../once.ts';
 import { RawSocket } from '../raw-socket.ts';
 import type { Host } from './host.ts';
-import type { OptionsName } from './options.ts';
+import { APP_ORIGINS, type OptionsName } from './options.ts';
 
 /**
  * The contract for every signaling host. Each host has its own test file so that they run in
@@ -345,6 +345,14 @@ export function signalingContract(startHost: () => Promise<Host>): void {
       expect(outsider.closeReason).toBe('origin not allowed');
       expect(outsider.received).toEqual([]);
       await open({ origin: 'https://app.example' }).enter();
+    });
+
+    test("S23b: an app's origin is admitted if it is listed", async () => {
+      const { open } = await start('listed');
+      for (const origin of APP_ORIGINS) await open({ origin }).enter();
+      for (const origin of ['other://localhost', 'null']) {
+        expect(await open({ origin }).closed).toBe(1008);
+      }
     });
 
     test('S23: only same-host origins are allowed by default', async () => {

@@ -4,6 +4,14 @@ import type { AccessOptions } from '../../src/hub/access.ts';
 /** What the hooks below have received since this was last drained. */
 export const hookCalls: unknown[] = [];
 
+export const APP_ORIGINS = [
+  'capacitor://localhost',
+  'ionic://localhost',
+  'tauri://localhost',
+  'chrome-extension://aapbdbdomjkkjkaonfhkkikfgjllcleb',
+  'moz-extension://0b1c7f0e-52a4-4c1d-9f0a-3d6e8b7a2c41',
+];
+
 const iceServers = [{ urls: ['stun:stun.example'] }];
 
 /** Named option sets, because functions cannot be passed to a host in another process. */
@@ -17,7 +25,7 @@ export const OPTIONS = {
   forgetful: { limits: { resumeWindowMs: 500 } },
   single: { limits: { maxRoomPeers: 1 } },
   twoEach: { limits: { maxSocketsPerIp: 2 } },
-  listed: { origins: ['https://app.example'] },
+  listed: { origins: ['https://app.example', ...APP_ORIGINS] },
   everywhere: { origins: '*' },
   guarded: { origins: '*', authorize: isGood },
   guardedHere: { authorize: isGood },
