@@ -6,7 +6,9 @@ export const search: DefaultTheme.LocalSearchOptions = {
     if (!env.relativePath.startsWith('reference/api/')) return md.render(source, env);
     // Index names and descriptions, without the signatures and headings that every page repeats.
     const prose = source.replace(/^```[\s\S]*?^```|^\|.*/gm, '');
-    return md.render(prose, env).replace(/<h([24-6])\b.*?<\/h\1>/g, '');
+    // A name would otherwise have a result for each entry point that re-exports it.
+    const declared = prose.replace(/^### .*\n\nRe-exports .*/gm, '');
+    return md.render(declared, env).replace(/<h([24-6])\b.*?<\/h\1>/g, '');
   },
   miniSearch: {
     searchOptions: {

@@ -1,5 +1,5 @@
 // The buttons that break things. An application needs none of this.
-import type { DoyenNode } from '@doyen/core';
+import type { DoyenNode } from '@doyen/room';
 import { element } from '../common/page.ts';
 import { network } from './offline-switch.ts';
 

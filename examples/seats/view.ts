@@ -1,4 +1,4 @@
-import type { DoyenNode } from '@doyen/core';
+import type { DoyenNode } from '@doyen/room';
 import type { Replicated } from '@doyen/room/replicated';
 import { attempt, element } from '../common/page.ts';
 import type { Booking } from './seats.ts';

@@ -27,19 +27,26 @@ test('an app contains feed code only if it imports sharedFeed()', async () => {
 test.each([
   ['replicated', '@doyen/room/replicated'],
   ['sharedSocket', '@doyen/yjs'],
-])('with esbuild, tabs that use %s() still load the mesh engine on demand', async (name, entry) => {
-  const contents = `export { join } from '@doyen/core/tabs'; export { ${name} } from '${entry}';`;
-  const { metafile } = await build({
-    stdin: { contents, resolveDir: path.join(root, 'bench') },
-    bundle: true,
-    splitting: true,
-    format: 'esm',
-    outdir: 'unused',
-    write: false,
-    metafile: true,
-  });
-  const chunks = Object.values(metafile.outputs).filter(({ inputs }) =>
-    Object.keys(inputs).some((file) => file.includes('/engines/mesh/')),
-  );
-  expect(chunks).toMatchObject([{ entryPoint: expect.stringContaining('without-locks') }]);
-});
+  ['doyenProvider', '@doyen/yjs'],
+  ['tabKey', '@doyen/core/tabs'],
+  ['useLead', '@doyen/react'],
+  ['useReplicated', '@doyen/react/room'],
+])(
+  'with esbuild, tabs that use %s() and DoyenError load the mesh engine on demand',
+  async (name, entry) => {
+    const contents = `export { join } from '@doyen/core/tabs'; export { ${name}, DoyenError } from '${entry}';`;
+    const { metafile } = await build({
+      stdin: { contents, resolveDir: path.join(root, 'docs') },
+      bundle: true,
+      splitting: true,
+      format: 'esm',
+      outdir: 'unused',
+      write: false,
+      metafile: true,
+    });
+    const chunks = Object.values(metafile.outputs).filter(({ inputs }) =>
+      Object.keys(inputs).some((file) => file.includes('/engines/mesh/')),
+    );
+    expect(chunks).toMatchObject([{ entryPoint: expect.stringContaining('without-locks') }]);
+  },
+);

@@ -28,10 +28,11 @@ export type { MeshNode } from './engines/mesh/mesh-node.ts';
 export type { JoinOptions } from './engines/mesh/options.ts';
 export { type Quorum, type QuorumOptions, quorum } from './engines/mesh/quorum.ts';
 export { VotersRefusedError } from './engines/mesh/quorum-voters.ts';
-export type { Voters } from './engines/mesh/voters.ts';
-export type { Channel, ChannelEventMap } from './node/channel.ts';
+export type { Voters, VotersEventMap } from './engines/mesh/voters.ts';
+export type { Channel, ChannelEventMap, ChannelSender } from './node/channel.ts';
 export type {
   ChannelMessageEvent,
+  DroppedEvent,
   FaultEvent,
   GapEvent,
   LeaderChangeEvent,
@@ -39,14 +40,18 @@ export type {
   ListenerOptions,
   MemberEvent,
   MemberLeaveEvent,
+  OverrunEvent,
+  StaleEvent,
   StateChangeEvent,
   TypedEventTarget,
+  ViolationEvent,
 } from './node/event.ts';
 export type { Inspection } from './node/inspection.ts';
 export type { LeadOptions, Work } from './node/lead.ts';
 export type { Leadership, LeadershipEventMap } from './node/leadership.ts';
 export type { DoyenNode, NodeEventMap } from './node/node.ts';
 export type { FencingToken, Term } from './node/term.ts';
+export type { Store } from './store/store.ts';
 export { MemoryNetwork, type MemoryOptions, memory } from './transport/memory.ts';
 export type {
   Hint,

@@ -4,5 +4,6 @@
  * @packageDocumentation
  */
 
+export type { DoyenNode } from '../node/node.ts';
 export { sharedNodes } from '../node/shared-nodes.ts';
 export { type DevtoolsOptions, mountDevtools } from './mount.ts';

@@ -4,7 +4,9 @@
  * @packageDocumentation
  */
 
+export { DoyenError, type DoyenErrorCode } from '../base/error.ts';
 export type { FencingToken } from '../base/token.ts';
+export type { Store } from '../store/store.ts';
 export { type Fence, type FunctionFence, minEpochOf } from './fence.ts';
 export { FencedError } from './fenced-error.ts';
 export { fetchGuard } from './fetch-guard.ts';

@@ -3,6 +3,8 @@
  *
  * @packageDocumentation
  */
+
+export { DoyenError, type DoyenErrorCode } from '../base/error.ts';
 export type { Journal } from '../base/journal.ts';
 export type { DurableObjectStorage } from './durable-object-storage.ts';
 export { durableObjectStore } from './durable-object-store.ts';

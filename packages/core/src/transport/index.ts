@@ -5,8 +5,18 @@
  * @packageDocumentation
  */
 
+export { DoyenError, type DoyenErrorCode } from '../base/error.ts';
 export { Backoff, type BackoffOptions } from '../platform/backoff.ts';
 export type { BroadcastChannelOptions } from './broadcast/options.ts';
 export { broadcastChannel } from './broadcast/transport.ts';
 export { Reassembler } from './frames.ts';
 export { type FrameChannel, Lanes } from './lanes.ts';
+export type {
+  Lane,
+  LinkDownReason,
+  LinkInfo,
+  SendResult,
+  Transport,
+  TransportHandler,
+  TransportStartOptions,
+} from './transport.ts';

@@ -3,7 +3,21 @@
  *
  * @packageDocumentation
  */
-export { type AuthorizeRequest, type Permission, roomIdOf } from '@doyen/core/websocket';
+
+export { DoyenError, type DoyenErrorCode } from '@doyen/core';
+export {
+  type AuthorizeRequest,
+  type Origins,
+  type Permission,
+  roomIdOf,
+} from '@doyen/core/websocket';
+export type {
+  ActionCaller,
+  ActionContext,
+  Actions,
+  Draft,
+  Immutable,
+} from '../replicated/index.ts';
 export type {
   BaseServerOptions,
   RoomChange,

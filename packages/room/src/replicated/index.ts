@@ -3,6 +3,10 @@
  *
  * @packageDocumentation
  */
+
+export type { DoyenNode } from '@doyen/core';
+// With esbuild, taking this from `@doyen/core` would add the mesh to a tabs app's first download.
+export { DoyenError, type DoyenErrorCode } from '@doyen/core/service';
 export { forgetAll } from './forget-all.ts';
 export { type Replicated, replicated } from './replicated.ts';
 export type {

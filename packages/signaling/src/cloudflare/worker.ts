@@ -16,10 +16,12 @@ import {
 } from './durable-room.ts';
 import type { RoomContext, RoomNamespace } from './types.ts';
 
-export type { AuthorizeRequest, Permission, Removal } from '@doyen/core/websocket';
+export type { AuthorizeRequest, Origins, Permission, Removal } from '@doyen/core/websocket';
+export type { ErrorSource } from '../hub/access.ts';
 export type { HubMetrics, LogEvent } from '../hub/hub.ts';
 export type { SignalingLimits } from '../hub/limits.ts';
 export type { TurnOptions } from '../hub/turn.ts';
+export type { IceServer } from '../protocol/protocol.ts';
 export type { SignalingRoom, SignalingRoomOptions } from './durable-room.ts';
 export type { RoomNamespace } from './types.ts';
 

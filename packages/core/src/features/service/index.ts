@@ -5,6 +5,9 @@
  */
 
 export { DoyenError, type DoyenErrorCode } from '../../base/error.ts';
+export type { Member } from '../../base/member.ts';
+export type { DoyenNode } from '../../node/node.ts';
+export type { Term } from '../../node/term.ts';
 export { type EventStreamOptions, eventStream } from './event-stream.ts';
 export { withLeader } from './proxy.ts';
 export { service } from './service.ts';

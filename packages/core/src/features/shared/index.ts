@@ -5,6 +5,7 @@
  */
 
 export { DoyenError, type DoyenErrorCode } from '../../base/error.ts';
+export type { Member } from '../../base/member.ts';
 export {
   type CallContext,
   type CallOptions,

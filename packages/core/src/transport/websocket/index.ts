@@ -8,6 +8,7 @@ export type { ListenOptions } from '../../access/http-server.ts';
 export type { Origins } from '../../access/origins.ts';
 export type { AuthorizeRequest, Permission, Removal } from '../../access/permission.ts';
 export { roomIdOf } from '../../access/room-id.ts';
+export { DoyenError, type DoyenErrorCode } from '../../base/error.ts';
 export { createSecret } from '../secret.ts';
 export type { ServerSocket } from './forwarded-socket.ts';
 export type { WebSocketOptions } from './options.ts';
