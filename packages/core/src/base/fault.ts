@@ -58,7 +58,7 @@
  *
  * Browser:
  * - `no-web-locks`: Web Locks are unavailable, so failover after a crash takes seconds. Serve the
- *   page over HTTPS.
+ *   page over HTTPS. In Node, where this is expected, call `leave()` before a thread exits.
  * - `no-worker-timers`: the timer worker was blocked, so hidden pages are throttled. Allow
  *   `worker-src blob:` and the Trusted Types policy `doyen`, or call `setTimerWorker()`.
  *

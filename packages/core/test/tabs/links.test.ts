@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { withResolvers } from '../../src/base/promise.ts';
 import type { Transport } from '../../src/index.ts';
 import { Recorder } from '../../src/testing/contracts/recorder.ts';
 import { type BroadcastChannelOptions, broadcastChannel } from '../../src/transport/index.ts';
@@ -53,6 +54,21 @@ describe('links between tabs', () => {
 
   async function turns(): Promise<void> {
     for (let turn = 0; turn < 40; turn += 1) await new Promise((resolve) => setImmediate(resolve));
+  }
+
+  /** Advances the fake clock, and delivers messages on the way. */
+  async function elapse(ms: number): Promise<void> {
+    await turns();
+    for (let elapsedMs = 0; elapsedMs < ms; elapsedMs += 100) {
+      vi.advanceTimersByTime(100);
+      await turns();
+    }
+  }
+
+  /** How many links were up when discovery first completed, which lets a node elect itself. */
+  function linksAtDiscovery({ recorder: { reports } }: Actor): number {
+    const end = reports.findIndex((report) => report.type === 'discovery' && report.pending === 0);
+    return reports.slice(0, end + 1).filter(({ type }) => type === 'linkUp').length;
   }
 
   it('W21: a tab is a sibling from its discovery until its link ends', async () => {
@@ -129,6 +145,88 @@ describe('links between tabs', () => {
     const two = start('b', {}, false);
     await linked(one, two);
     await two.recorder.until('discovery', () => pending(two).at(-1) === 0, WITHIN_MS);
+  });
+
+  it.each([
+    ['a page', {}, /seconds\. Serve the page over HTTPS or from localhost\.$/],
+    ['a process', undefined, /seconds\. Call leave\(\) before a thread exits\.$/],
+  ])('B1e: no-web-locks has advice that %s can follow', async (_, indexedDB, advice) => {
+    vi.stubGlobal('navigator', undefined);
+    vi.stubGlobal('indexedDB', indexedDB);
+    const one = start('a', {}, false);
+    await one.recorder.until('the fault', () => faults(one).length > 0, WITHIN_MS);
+    expect(one.recorder.of('fault')[0]?.message).toMatch(advice);
+  });
+
+  it('B1e: a newcomer whose wait is overdue first reads the replies that have arrived', async () => {
+    vi.stubGlobal('navigator', undefined);
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    start('a', {}, false);
+    await elapse(200);
+
+    // This event follows the reply in the same task, so the newcomer cannot have read it yet.
+    const end = new AbortController();
+    const expire = () => vi.advanceTimersByTime(200);
+    siblingsOf('i-a', end.signal).addEventListener('change', expire, { once: true });
+    const two = start('b', {}, false);
+    await turns();
+    end.abort();
+
+    expect(linksAtDiscovery(two)).toBe(1);
+  });
+
+  describe("with Node's locks", () => {
+    beforeEach(() => {
+      vi.stubGlobal('navigator', Object.create({ userAgent: 'Node.js/26', locks: browser.tab() }));
+      vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    });
+
+    /** Starts a node that reads no messages until `resume()`. */
+    async function startBlocked() {
+      const resumed = withResolvers<void>();
+      class Blocked extends BroadcastChannel {
+        constructor(name: string) {
+          super(name);
+          Object.defineProperty(this, 'onmessage', { writable: true });
+          this.addEventListener('message', (event) => {
+            void resumed.promise.then(() => this.onmessage?.(event));
+          });
+        }
+      }
+
+      const actor = start('a', { BroadcastChannel: Blocked }, false);
+      await elapse(200);
+      expect(pending(actor)).toEqual([0]);
+      return { ...actor, resume: resumed.resolve };
+    }
+
+    it('B1g: newcomers wait for a blocked thread, even once they have found each other', async () => {
+      const { resume } = await startBlocked();
+      const newcomers = [start('b', {}, false), start('c', {}, false)];
+      await elapse(2_000);
+      resume();
+      await elapse(200);
+      expect(newcomers.map(linksAtDiscovery)).toEqual([2, 2]);
+    });
+
+    it('B1g: the wait for a blocked thread ends after 3 s', async () => {
+      await startBlocked();
+      const two = start('b', {}, false);
+      await elapse(2_800);
+      expect(pending(two)).toEqual([]);
+      await elapse(200);
+      expect(pending(two)).toEqual([0]);
+    });
+
+    it('B1g: the wait ends when the other node closes, which releases its lock', async () => {
+      const one = await startBlocked();
+      const two = start('b', {}, false);
+      await elapse(400);
+      await one.transport.close();
+      await elapse(200);
+      expect(pending(two)).toEqual([0]);
+      expect(browser.heldCount).toBe(1);
+    });
   });
 
   it('B1: a node reports a fault and keeps running if its lock is denied or never granted', async () => {

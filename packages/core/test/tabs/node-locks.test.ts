@@ -26,9 +26,14 @@ async function joinAndLeave(): Promise<void> {
   await node.leave();
 }
 
-it("B6a: broadcastChannel() does not use Node's locks", async () => {
+function expectOnlyCounting(): void {
+  expect(builtIn.query).not.toHaveBeenCalled();
+  expect(builtIn.request.mock.calls.filter(([name]) => !name.startsWith('count/'))).toEqual([]);
+}
+
+it("B6a: broadcastChannel() uses Node's locks only to count nodes", async () => {
   await joinAndLeave();
-  expect(builtIn.request).not.toHaveBeenCalled();
+  expectOnlyCounting();
 });
 
 it.each([
@@ -39,14 +44,14 @@ it.each([
   const locks = createLocks();
   vi.stubGlobal('navigator', isOwn ? { userAgent, locks } : Object.create({ userAgent, locks }));
   await joinAndLeave();
-  expect(locks.request).toHaveBeenCalled();
+  expect(locks.request.mock.calls[0]?.[0]).toContain('/alive/');
 });
 
-it("B6a: join() does not use Node's locks beside an IndexedDB polyfill", async () => {
+it("B6a: join() does not elect by Node's locks beside an IndexedDB polyfill", async () => {
   vi.stubGlobal('indexedDB', { open: () => ({}) });
   const node = await joinTabs({ cluster: 'node-locks' });
   await node.leave();
-  expect(builtIn.request).not.toHaveBeenCalled();
+  expectOnlyCounting();
 });
 
 it('B6a: tabKey() is unsupported in Node', async () => {

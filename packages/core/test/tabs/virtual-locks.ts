@@ -41,8 +41,10 @@ export class VirtualLocks {
       mode = 'exclusive',
       signal,
       steal,
+      ifAvailable,
     }: LockOptions = rest.length > 1 ? (rest[0] as LockOptions) : {};
     signal?.throwIfAborted();
+    if (ifAvailable && !this.#isFree(name, mode)) return callback(null);
     if (steal)
       for (const holder of this.#held.get(name) ?? [])
         holder.end(new DOMException('stolen', 'AbortError'));
@@ -64,7 +66,7 @@ export class VirtualLocks {
       };
       const abort = () => item.end(signal?.reason);
       signal?.addEventListener('abort', abort);
-      if (steal) this.#grant(item);
+      if (steal || ifAvailable) this.#grant(item);
       else this.#pending.push(item);
       this.#look();
     });
@@ -93,13 +95,16 @@ export class VirtualLocks {
   #look(): void {
     queueMicrotask(() => {
       for (const item of [...this.#pending]) {
-        const holders = this.#held.get(item.name) ?? [];
-        const isFree = holders.every(({ mode }) => mode === 'shared' && item.mode === 'shared');
-        if (!isFree || !this.#pending.includes(item)) continue;
+        if (!this.#isFree(item.name, item.mode) || !this.#pending.includes(item)) continue;
         this.#pending = this.#pending.filter((other) => other !== item);
         this.#grant(item);
       }
     });
+  }
+
+  #isFree(name: string, wanted: LockMode): boolean {
+    const holders = this.#held.get(name) ?? [];
+    return holders.every(({ mode }) => mode === 'shared' && wanted === 'shared');
   }
 
   #grant(item: Request): void {

@@ -1,7 +1,11 @@
+import { DEFAULT_JOIN_GRACE_MS } from '../../base/waits.ts';
 import { openChannel, type PageChannel } from '../../platform/denied-storage.ts';
 import { hold, LockNames, type Locks, whenFree } from '../../platform/locks.ts';
+import { nextTask } from '../../platform/next-task.ts';
+import { isBrowser, nodeLocks } from '../../platform/runtime.ts';
 import type { SiblingState, Siblings } from '../siblings.ts';
 import type { Lane, SendResult, TransportHandler } from '../transport.ts';
+import { HeadCount } from './head-count.ts';
 import { Link, type LinkHost } from './link.ts';
 import { type HereMessage, isHere } from './message.ts';
 
@@ -43,6 +47,7 @@ export class Links implements LinkHost {
   #lobby: PageChannel | null = null;
   #locks: Locks | null;
   #release: (() => void) | null = null;
+  #headCount: HeadCount | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #pending = -1;
   #isSettled = false;
@@ -93,6 +98,7 @@ export class Links implements LinkHost {
     // Release the lock last, so that the goodbyes are sent before peers see it freed.
     this.#release?.();
     this.#release = null;
+    this.#headCount?.close();
   }
 
   bind(link: Link): string {
@@ -164,17 +170,41 @@ export class Links implements LinkHost {
       for (const seat of await this.#names.holders(this.#locks)) this.#addLink(seat, true);
       this.#settle();
     } catch {
-      this.#listen();
+      await this.#listen();
     }
   }
 
-  /** Without locks, discovery waits a fixed time for replies. */
-  #listen(): void {
+  /** Without locks, discovery waits for replies, and for longer if it knows that some are due. */
+  async #listen(): Promise<void> {
     if (this.#isClosed) return;
-    this.#timer = setTimeout(() => {
-      if (!this.isHeld) this.handler.fault('no-web-locks', `${NO_LOCKS} ${this.#problem}`.trim());
-      this.#settle();
-    }, ANSWER_MS);
+    const locks = nodeLocks();
+    this.#headCount = locks && new HeadCount(locks, this.#options.root);
+
+    for (let waitedMs = 0; waitedMs < DEFAULT_JOIN_GRACE_MS; waitedMs += ANSWER_MS) {
+      await this.#waitForReplies();
+      const expected = (await this.#headCount?.countOthers()) ?? 0;
+      if (this.#isClosed) return;
+      if (this.#isFull || this.#links.size >= expected) break;
+    }
+
+    if (!this.isHeld) {
+      const message = `${NO_LOCKS} ${isBrowser() ? USE_HTTPS : LEAVE_FIRST} ${this.#problem}`;
+      this.handler.fault('no-web-locks', message.trim());
+    }
+    this.#settle();
+  }
+
+  /**
+   * After a long task, the overdue timer fires before the replies that have arrived meanwhile, and
+   * this node would elect itself. The extra task lets them go first.
+   *
+   * That task is a message, which also makes Node load its `MessageEvent` class. A lone leader
+   * would otherwise do that on a newcomer's announcement, and reply too late on a busy machine.
+   */
+  #waitForReplies(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#timer = setTimeout(() => nextTask(resolve), ANSWER_MS);
+    });
   }
 
   #onAnnouncement(here: unknown): void {
@@ -225,8 +255,9 @@ function instanceOf(seat: string): string {
 }
 
 const NO_LOCKS =
-  'broadcastChannel(): Web Locks are unavailable, so detecting a dead tab takes seconds. Serve the page ' +
-  'over HTTPS or from localhost.';
+  'broadcastChannel(): Web Locks are unavailable, so detecting a crash takes seconds.';
+const USE_HTTPS = 'Serve the page over HTTPS or from localhost.';
+const LEAVE_FIRST = 'Call leave() before a thread exits.';
 
 /** Even hidden tabs reply within milliseconds. The rest is margin for busy ones. */
 const ANSWER_MS = 200;
