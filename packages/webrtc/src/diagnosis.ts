@@ -18,7 +18,7 @@ export function diagnose({ servers, candidateTypes, isTurnRejected }: IceReport)
   if (hasTurnServer(servers))
     return "the TURN server provided no relay. Check the TURN server's address, credentials and open ports";
   if (servers.length === 0)
-    return 'no STUN or TURN server is configured, so only peers on this network can connect. See iceServers';
+    return 'no STUN or TURN server is configured, so peers must be on one network, and browsers also need it to allow multicast (mDNS). See iceServers';
   if (!candidateTypes.has('srflx'))
     return `the STUN server did not answer, so this network may block UDP. ${ADD_TURN}`;
   return `there is no direct route between the two networks. ${ADD_TURN}`;

@@ -59,6 +59,7 @@ test('W12: a peer that does not answer is reported after 5 s', async () => {
 test.each([
   [[], ['host'], false, 'no STUN or TURN server is configured'],
   [['stun:s'], ['host'], false, 'the STUN server did not answer'],
+  [[], ['host'], false, 'allow multicast'],
   [['stun:s'], ['host', 'srflx'], false, 'no direct route'],
   [['turn:t'], ['host', 'srflx'], true, 'rejected the credentials'],
   [['turn:t'], ['host'], false, 'provided no relay'],
