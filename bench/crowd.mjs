@@ -1,6 +1,7 @@
 // All guests join a waiting host at once and buy a seat, which the host announces to everyone. Each
 // member has its own browser context, and all share this machine's cores. Doyen runs the README's
-// private room. The bare mesh links every pair too, whereas PeerJS links guests only to the host.
+// private room. Trystero and the bare mesh link every pair too, whereas PeerJS links guests only to
+// the host. All signaling is on loopback, including Trystero's Nostr relay, and nobody uses STUN.
 // Messages are counted on all data channels until the last guest has its seat. The host's memory is
 // its JavaScript heap just after that, which excludes the browser's WebRTC stack.
 import { once } from 'node:events';
@@ -11,12 +12,13 @@ import { chromium as chromiumProgram } from '../scripts/browsers.mjs';
 import { headlessOptions } from '../scripts/chromium-options.mjs';
 import { provide } from '../scripts/program.mjs';
 import { createServers } from './connect/servers.mjs';
+import { startNostrRelay } from './crowd/nostr-relay.mjs';
 import { runSimulated } from './crowd/simulated.mjs';
 import { median, row, spread, table } from './statistics.mjs';
 import { figure } from './tabs/figure.mjs';
 
 const BASELINE = 'bare mesh';
-const NAMES = ['PeerJS', BASELINE, 'joinRoom()'];
+const NAMES = ['PeerJS', BASELINE, 'Trystero', 'joinRoom()'];
 const COLUMNS = [
   "ms until the last guest's action",
   'vs. bare mesh',
@@ -25,7 +27,7 @@ const COLUMNS = [
 ];
 const LIMIT_MS = 30_000;
 
-/** Time until a whole crowd has acted, beside a bare WebRTC mesh and PeerJS. */
+/** Time until a whole crowd has acted, beside a bare WebRTC mesh, PeerJS and Trystero. */
 export async function run({ isSmoke }) {
   await runSimulated({ isSmoke });
   await provide(chromiumProgram);
@@ -109,10 +111,15 @@ function report(size, results) {
 /** Returns the page's URL, which names the other servers' ports. */
 export async function startServers() {
   const { site, peerServer } = await createServers(new URL('crowd/page.mjs', import.meta.url));
-  const servers = [site.listen(0, '127.0.0.1'), peerServer.listen(0, '127.0.0.1'), startRelay()];
+  const servers = [
+    site.listen(0, '127.0.0.1'),
+    peerServer.listen(0, '127.0.0.1'),
+    startRelay(),
+    startNostrRelay(),
+  ];
   await Promise.all(servers.map((server) => once(server, 'listening')));
-  const [port, peerPort, relayPort] = servers.map((server) => server.address().port);
-  return `http://127.0.0.1:${port}/?${new URLSearchParams({ peerPort, relayPort })}`;
+  const [port, peerPort, relayPort, nostrPort] = servers.map((server) => server.address().port);
+  return `http://127.0.0.1:${port}/?${new URLSearchParams({ peerPort, relayPort, nostrPort })}`;
 }
 
 /**

@@ -1,11 +1,17 @@
 // Each contender resolves once the host has confirmed this page's seat. The host has seat 0.
 import { joinRoom } from '@doyen/room';
 import { Peer } from 'peerjs';
+import { getRelaySockets, joinRoom as joinTrystero } from 'trystero';
 import { barePresence, moveCursor } from './cursor.mjs';
 
 const HOST = 0;
-const { peerPort, relayPort } = Object.fromEntries(new URLSearchParams(location.search));
-const contenders = { 'joinRoom()': enterRoom, 'bare mesh': enterMesh, PeerJS: enterPeerJs };
+const { peerPort, relayPort, nostrPort } = Object.fromEntries(new URLSearchParams(location.search));
+const contenders = {
+  'joinRoom()': enterRoom,
+  'bare mesh': enterMesh,
+  PeerJS: enterPeerJs,
+  Trystero: enterTrystero,
+};
 const sentAt = [];
 let openPresence;
 
@@ -80,6 +86,26 @@ function enterMesh({ seat, secret }) {
     post(from, { description: connection.localDescription });
   };
   if (seat === HOST) socket.onopen = resolve;
+  return promise;
+}
+
+function enterTrystero({ seat, secret }) {
+  const { promise, resolve } = Promise.withResolvers();
+  const url = `ws://${location.hostname}:${nostrPort}`;
+  const network = { relayConfig: { urls: [url] }, rtcConfig: { iceServers: [] } };
+  const room = joinTrystero({ appId: 'cinema', password: secret, ...network }, secret);
+  const [buy, sold] = ['buy', 'sold'].map((name) => room.makeAction(name));
+
+  if (seat === HOST) {
+    buy.onMessage = (wanted) => sold.send(wanted);
+    // The relay's first message confirms the subscription, so the host is now waiting.
+    getRelaySockets()[url].addEventListener('message', resolve);
+  } else {
+    // Trystero has no host, so a guest asks every peer. Finding the host first would take longer.
+    room.onPeerJoin = (target) => buy.send(seat, { target });
+    buy.onMessage = () => undefined;
+    sold.onMessage = (taken) => taken === seat && resolve();
+  }
   return promise;
 }
 
