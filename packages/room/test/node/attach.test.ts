@@ -233,8 +233,8 @@ test.for([
 });
 
 test.for([
-  [true, () => 'stale'],
-  [false, () => crypto.randomUUID()],
+  [true, (): string => 'stale'],
+  [false, (): string => crypto.randomUUID()],
 ] as const)(
   'D3f: a denial says whether the token was repeated (%s)',
   async ([isSame, token], context) => {
