@@ -74,6 +74,24 @@ describe('with a node', () => {
     expect(warn.mock.calls).toEqual([['%s', expect.stringContaining('no leader has answered')]]);
   });
 
+  it('Y38: those 10 s start once a prerendered page is shown', async ({ onTestFinished }) => {
+    const office = new SimulatedOffice({ engine: 'mesh' });
+    const document = { prerendering: true };
+    vi.stubGlobal('document', document);
+    onTestFinished(() => void vi.unstubAllGlobals());
+    office.sim.add('ann');
+    await office.sim.run(4000);
+
+    const { events } = connect(office, 'bob', 'ws://server/doc');
+    await office.sim.run(30_000);
+    document.prerendering = false;
+    await office.sim.run(9000);
+    expect(events).toEqual([]);
+
+    await office.sim.run(3000);
+    expect(events).toEqual(['open']);
+  });
+
   it('Y40: a member that has missed frames closes with 1006, and syncs again', async () => {
     const office = new SimulatedOffice({ engine: 'mesh' });
     const { sim } = office;

@@ -14,6 +14,7 @@ import { awaitMinEpoch } from '../../node/min-epoch.ts';
 import { DoyenNode } from '../../node/node.ts';
 import { checkPreferVisible, preferVisible } from '../../node/prefer-visible.ts';
 import { rejoin } from '../../node/rejoin.ts';
+import { afterPrerendering } from '../../platform/page-lifecycle.ts';
 import { isBrowser, webLocks } from '../../platform/runtime.ts';
 import type { Browser } from './browser.ts';
 import { TabsEngine } from './engine.ts';
@@ -28,6 +29,8 @@ import { testDouble } from './test-double.ts';
  * Over plain HTTP, where Web Locks are unavailable, it loads a message-based fallback and emits a
  * `no-web-locks` fault.
  *
+ * In a prerendered page, it waits until the page is shown.
+ *
  * @param options - See {@link JoinTabsOptions}.
  * @returns This tab's node.
  * @throws TypeError or RangeError for an invalid option, or the reason of `signal`.
@@ -39,13 +42,17 @@ import { testDouble } from './test-double.ts';
 export async function join(options: JoinTabsOptions): Promise<DoyenNode> {
   checkRequired(RULES, options, ['cluster'], 'join()');
   checkPreferVisible(options.preferVisible);
+  // Otherwise a prerendered page would learn of an invalid `meta` only once it is shown.
+  plainMeta(options.meta, 'join()');
   if (testDouble.join) return testDouble.join(options);
   if (!isBrowser())
     throw new DoyenError(
       'unsupported',
       'join() from @doyen/core/tabs requires a browser. Do not call it during server rendering. In tests, use fakeTabs().',
     );
+
   const locks = webLocks();
+  await afterPrerendering(options.signal);
   // In a document with an opaque origin, the API exists but rejects every call.
   const hasLocks = await locks?.query().catch(() => false);
   const start =

@@ -1,6 +1,6 @@
 import { DoyenError } from '../../base/error.ts';
 import { hold, type Locks } from '../../platform/locks.ts';
-import { watchPage } from '../../platform/page-lifecycle.ts';
+import { afterPrerendering, watchPage } from '../../platform/page-lifecycle.ts';
 import { randomKey } from '../../platform/random-key.ts';
 import { webLocks } from '../../platform/runtime.ts';
 
@@ -31,6 +31,9 @@ export function tabKey(name = 'doyen'): Promise<string> {
 
 async function acquireKey(name: string): Promise<string> {
   const { storage, locks } = platform();
+  // A prerendered page is granted no locks, so the request would time out.
+  await afterPrerendering();
+
   // A frame shares its tab's session storage, but is a separate member.
   const entry = `${name}/${globalThis.frameElement ? 'frame-key' : 'tab-key'}`;
   const stored = storage.getItem(entry);
