@@ -9,6 +9,7 @@ onlyBuiltDependencies:
   - bun
 ignoredBuiltDependencies:
   - "@parcel/watcher"
+  - core-js
   - esbuild
   - deno
   - leveldown

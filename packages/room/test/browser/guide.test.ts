@@ -80,6 +80,27 @@ test("R34: the guide's list merges separate visits, and tells the author of a co
   await expect.poll(() => returned.evaluate(summary), EVENTUALLY).toBe('4a,b,c,tea');
 });
 
+test("the guide's short code admits whoever types it, and a typo opens an empty room", async () => {
+  const enter = (device: string, code: string) =>
+    run(
+      device,
+      guide('// codes.ts'),
+      `globalThis.code = ${code};`,
+      guide('// room.ts')
+        .replace("'cinema'", 'clusterFor(code)')
+        .replace(/secret: .*/, ''),
+      'globalThis.room = await joining;',
+      'room.subscribe(() => render([room.online.length, Object.keys(room.value.sold)]));',
+    );
+  const host = await enter('host', 'createCode()');
+  await host.evaluate("room.actions.buy('A1')");
+  const code = await host.evaluate<string>('code');
+  expect(code).toMatch(/^[2-9A-Z]{6}$/);
+
+  await lastOutput(await enter('guest', `' ${code.toLowerCase()}'`)).toEqual([2, ['A1']]);
+  await lastOutput(await enter('typist', `'0${code.slice(1)}'`)).toEqual([1, []]);
+});
+
 test("the guide's outbox is sent by a later leader", async () => {
   const outbox = ["const node = await app.joinTabs({ cluster: 'shop' });", guide('markSent')];
   const order = "await orders.actions.place({ id: '1', item: 'tea' });";
