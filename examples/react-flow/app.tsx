@@ -1,4 +1,4 @@
-import { useRoom } from '@doyen/react/room';
+import { useRoom, useRoomUnreachable } from '@doyen/react/room';
 import { ReactFlowProvider } from '@xyflow/react';
 import { useRef, useState } from 'react';
 import { Controls } from '../poker/controls.tsx';
@@ -57,21 +57,25 @@ function OpenBoard({ name, invitation, onClose, ...settings }: AppProps & { onCl
 
 /** Stands in for a board that this device does not have, so that there is nothing to edit. */
 function Waiting({ board }: { board: Board | null }) {
+  const unreachable = useRoomUnreachable('board');
+  const reason =
+    unreachable > 0 ? 'Waiting for the others, who cannot be reached yet…' : 'Joining the board…';
+
   return (
     <div className="card notice" role="status">
       {/* A saved copy from an earlier wait is empty too, but somebody may be here by now. */}
       {board?.isReady && !board.error ? (
         <>
-          <h2>Nobody who has this board is online</h2>
+          <h2>Nobody who has this board {unreachable > 0 ? 'can be reached' : 'is online'}</h2>
           <p className="quiet">
-            Keep this page open, and the board will appear as soon as one of them opens it.
+            Keep this page open, and the board will appear as soon as one of them connects.
           </p>
           <a className="button primary" href={location.pathname + location.search}>
             Start a new board
           </a>
         </>
       ) : (
-        (board?.error?.message ?? 'Joining the board…')
+        (board?.error?.message ?? reason)
       )}
     </div>
   );
@@ -81,6 +85,7 @@ const STATUSES = {
   connecting: 'Reconnecting…',
   connected: 'Connected',
   provisional: 'Working apart',
+  closed: 'Disconnected',
 };
 
 function Status({ status, pending, preview }: Board) {
