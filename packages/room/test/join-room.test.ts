@@ -140,24 +140,25 @@ test('defineRoom() returns its argument, with inferred types', async () => {
   expect(await room.actions.buy('A1')).toBe('ada');
 });
 
-test.each([
-  [true, () => 'stale'],
-  [false, () => crypto.randomUUID()],
-])("D3f: signaling's denial says whether the token was repeated (%s)", async (isSame, token) => {
+test("D3f: signaling's denial says whether the token was repeated", async () => {
   const server = createSignalingServer({ authorize: () => false });
   const { url: signaling } = await server.listen();
   onTestFinished(() => server.close({ spreadMs: 0 }));
   const { wrapTransport: _memory, ...options } = counter();
-  const network = { signaling, rtc: UNUSED_RTC, WebSocket, token, joinGraceMs: 0 };
-  const { node } = await joinRoom({ ...options, ...network });
 
-  const denial = await new Promise<string>((resolve) => {
-    node.addEventListener(
-      'fault',
-      ({ code, message }) => code === 'access-denied' && resolve(message),
-    );
-  });
-  expect(denial.includes('token() returned the same string')).toBe(isSame);
+  async function denialOf(token: () => string): Promise<string> {
+    const network = { signaling, rtc: UNUSED_RTC, WebSocket, token, joinGraceMs: 0 };
+    const { node } = await joinRoom({ ...options, ...network });
+    return new Promise((resolve) => {
+      node.addEventListener('fault', ({ code, message }) => {
+        if (code === 'access-denied') resolve(message);
+      });
+    });
+  }
+
+  const [stale, renewed] = await Promise.all([denialOf(() => 'stale'), denialOf(createSecret)]);
+  expect(stale).toContain('token() returned the same string');
+  expect(renewed).not.toContain('token()');
 });
 
 test('`previous` keeps the room and replaces its actions', async () => {
