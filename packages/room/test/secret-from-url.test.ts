@@ -80,7 +80,7 @@ test.each([43, 35])('reloads for %i pasted characters of an invitation, on any r
   expect(reload).toHaveBeenCalledOnce();
 });
 
-test.each(['/room', '/other'])('R50: reloads for a router’s invitation to %s', async (path) => {
+test.each(['/room', '/other'])('R40: reloads for a router’s invitation to %s', async (path) => {
   visit('https://app.example/room');
   secretFromUrl();
   await navigate('/help');
@@ -88,7 +88,7 @@ test.each(['/room', '/other'])('R50: reloads for a router’s invitation to %s',
   expect(location.reload).toHaveBeenCalledOnce();
 });
 
-test('R50: reloads when another route creates a secret, since the first room may be open', () => {
+test('R40: reloads when another route creates a secret, since the first room may be open', () => {
   visit('https://app.example/room');
   const first = secretFromUrl();
   history.pushState(null, '', '/other');
@@ -96,7 +96,20 @@ test('R50: reloads when another route creates a secret, since the first room may
   expect(location.reload).toHaveBeenCalledOnce();
 });
 
-test('R50a: keeps the link on each of the room’s routes, without reloading', async () => {
+test('R40: does not repeat a reload that a router has intercepted', () => {
+  const navigation = new EventTarget();
+  vi.stubGlobal('navigation', navigation);
+  visit('https://app.example/room');
+  secretFromUrl();
+  history.pushState(null, '', `/room#${createSecret()}`);
+  for (const navigationType of ['push', 'reload']) {
+    navigation.dispatchEvent(Object.assign(new Event('navigate'), { navigationType }));
+    navigation.dispatchEvent(new Event('navigatesuccess'));
+  }
+  expect(location.reload).toHaveBeenCalledOnce();
+});
+
+test('R40a: keeps the link on each of the room’s routes, without reloading', async () => {
   visit('https://app.example/room');
   const secret = secretFromUrl();
   await navigate(`/callback#access_token=${createSecret()}`);
@@ -108,7 +121,7 @@ test('R50a: keeps the link on each of the room’s routes, without reloading', a
 });
 
 test.each(['pricing', `${'aB3'.repeat(14)}!`])(
-  'R50a: a first visit to #%s throws, and reloads only for a new link',
+  'R40a: a first visit to #%s throws, and reloads only for a new link',
   async (fragment) => {
     visit(`https://app.example/room#${fragment}`);
     expect(secretFromUrl).toThrow(RangeError);

@@ -21,7 +21,7 @@ test.each([
   { name: 'Firefox without the Navigation API', launch: firefox.launch, isOld: true },
   { name: 'WebKit', launch: webkit.launch, isOld: false },
 ])(
-  'R50: the link is the room in an app with a login, a router and lazy routes, in $name',
+  'R40: the link is the room in an app with a login, a router and lazy routes, in $name',
   { timeout: 150_000 },
   async ({ launch, isOld }) => {
     const browser = await launch();
