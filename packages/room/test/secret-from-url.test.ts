@@ -96,14 +96,14 @@ test('R40: reloads when another route creates a secret, since the first room may
   expect(location.reload).toHaveBeenCalledOnce();
 });
 
-test('R40: does not repeat a reload that a router has intercepted', () => {
+test('R40: does not repeat a reload that a router intercepts, or that hashchange starts', () => {
   const navigation = new EventTarget();
   vi.stubGlobal('navigation', navigation);
   visit('https://app.example/room');
   secretFromUrl();
   history.pushState(null, '', `/room#${createSecret()}`);
-  for (const navigationType of ['push', 'reload']) {
-    navigation.dispatchEvent(Object.assign(new Event('navigate'), { navigationType }));
+  for (const details of [{}, { navigationType: 'reload' }, { hashChange: true }]) {
+    navigation.dispatchEvent(Object.assign(new Event('navigate'), details));
     navigation.dispatchEvent(new Event('navigatesuccess'));
   }
   expect(location.reload).toHaveBeenCalledOnce();
