@@ -134,6 +134,23 @@ test.each(['pricing', `${'aB3'.repeat(14)}!`])(
   },
 );
 
+test.each([new EventTarget(), undefined])(
+  'R40a: Back finds the link, although the router rewrote it as it left (%#)',
+  async (navigation) => {
+    vi.stubGlobal('navigation', navigation);
+    visit('https://app.example/room');
+    const secret = secretFromUrl();
+    history.replaceState({ scroll: 0 }, '', '/room');
+    await navigate('/help');
+
+    history.back();
+    const hash = new Promise((resolve) =>
+      addEventListener('popstate', () => resolve(location.hash)),
+    );
+    expect(await hash).toBe(`#${secret}`);
+  },
+);
+
 test('says that a link was truncated', () => {
   visit(`https://app.example/truncated#${createSecret().slice(0, 20)}`);
   expect(secretFromUrl).toThrow('the link was truncated');
