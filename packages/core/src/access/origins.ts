@@ -40,7 +40,7 @@ export function checkNoWildcard(origins: unknown, operation: string): void {
   if (!pattern) return;
 
   throw new TypeError(
-    `${operation}: origins are exact, so ${formatValue(pattern)} would match nothing. List each origin, or pass origins: '*' to ${operation} and check the origin that authorize receives.`,
+    `${operation}: origins are exact, so ${formatValue(pattern)} would match nothing. List each origin, or pass origins: '*' to ${operation} and check the origin that authorize receives. With '*', authenticate by token, not by cookie.`,
   );
 }
 
