@@ -89,7 +89,7 @@ test("the guide's short code admits whoever types it, and a typo opens an empty 
       guide('// room.ts')
         .replace("'cinema'", 'clusterFor(code)')
         .replace(/secret: .*/, ''),
-      'globalThis.room = await joining;',
+      'globalThis.room = await getRoom();',
       'room.subscribe(() => render([room.online.length, Object.keys(room.value.sold)]));',
     );
   const host = await enter('host', 'createCode()');

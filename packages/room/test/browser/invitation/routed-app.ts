@@ -10,12 +10,13 @@ import { buildApp, guide } from './build-app.ts';
 const MAIN = `
   import { createSecret } from '@doyen/room';
   import { createRoot } from 'react-dom/client';
-  import { createBrowserRouter, Link, RouterProvider } from 'react-router';
+  import { createBrowserRouter, Link, Navigate, RouterProvider } from 'react-router';
   import { Auction } from './auction.tsx';
 
   const newRoom = <Link id="new" to={'#' + createSecret()}>New room</Link>;
   window.router = createBrowserRouter([
     { path: '/help', element: <p>Help</p> },
+    { path: '/callback', element: <Navigate to="/cinema#_=_" replace /> },
     { path: '/auction/:view?', element: <><Auction />{newRoom}</> },
     {
       path: '/cinema',
@@ -26,25 +27,20 @@ const MAIN = `
   createRoot(document.querySelector('main')).render(<RouterProvider router={router} />);`;
 
 const LAYOUT = `
-  import { Outlet, useLoaderData } from 'react-router';
-  import { joining } from './room.ts';
+  import { Outlet } from 'react-router';
+  import { getRoom } from './room.ts';
 
-  export const loader = () => joining;
-  export function Component() {
-    const room = useLoaderData();
-    return <><button onClick={() => room.actions.buy('A1')}>Buy</button><Outlet /></>;
-  }`;
+  const buy = async () => (await getRoom()).actions.buy('A1');
+  export const Component = () => <><button onClick={buy}>Buy</button><Outlet /></>;`;
 
 const SEATS = `
-  import { useSyncExternalStore } from 'react';
-  import { useLoaderData } from 'react-router';
-  import { joining } from './room.ts';
+  import { useEffect, useState } from 'react';
+  import { getRoom } from './room.ts';
 
-  export const loader = () => joining;
   export function Component() {
-    const room = useLoaderData();
-    const { sold } = useSyncExternalStore((changed) => room.subscribe(changed), () => room.value);
-    return <p>Sold: {Object.keys(sold).join() || 'nothing'}</p>;
+    const [value, setValue] = useState();
+    useEffect(() => void getRoom().then((room) => room.subscribe(setValue)), []);
+    return value && <p>Sold: {Object.keys(value.sold).join() || 'nothing'}</p>;
   }`;
 
 /** Serves the guides' two rooms in React Router, behind a login form. */
@@ -67,18 +63,20 @@ export async function openRoutedApp(): Promise<{ origin: string; close(): Promis
   const auction = readSnippet('docs/guide/frameworks.md', 'function Auction')
     .replace('joinRoom }', 'joinRoom, secretFromUrl }')
     .replace('...options,', '...options, secret: secretFromUrl(),');
+  const room =
+    guide('// room.ts').replace('secretFromUrl()', 'secretAfterLogin()') +
+    guide('function secretAfterLogin');
   const app = await buildApp(
     {
       'main.tsx': MAIN,
       'layout.tsx': LAYOUT,
       'seats.tsx': SEATS,
-      'room.ts': withServer(guide('// room.ts')),
+      'room.ts': withServer(room),
       'auction.tsx': withServer(auction),
     },
     `<script>
       sessionStorage.loads = Number(sessionStorage.loads ?? 0) + 1;
       if (sessionStorage.isOldBrowser) window.navigation = undefined;
-      ${guide("getItem('invitation')")}
     </script><main></main>`,
   );
   const site = await Site.listen(behindLogin(app));
@@ -99,7 +97,7 @@ function behindLogin(app: RequestListener): RequestListener {
       response.end(`<script>${guide("setItem('invitation'")}</script>
         <form method="post" action="/session"><button>Log in</button></form>`);
     } else if (request.url === '/session') {
-      response.writeHead(303, { 'set-cookie': 'session=1', location: '/cinema' }).end();
+      response.writeHead(303, { 'set-cookie': 'session=1', location: '/callback' }).end();
     } else if (request.headers.cookie) {
       app(request, response);
     } else {

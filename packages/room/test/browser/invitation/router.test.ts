@@ -65,6 +65,12 @@ test.each([
     await shows('Bid 2', { hash: second, loads: 6 });
     await go(-1);
     await shows('Bid 1', { hash: third, loads: 7 });
+
+    // A plain link to a lazy route starts a room, whose secret belongs on that route's address.
+    await tab.evaluate(() => void setTimeout(() => location.assign('/help')));
+    await shows('Help', { hash: '', loads: 8 });
+    await go('/cinema');
+    await shows('Sold: nothing', { hash: expect.stringMatching(/^#.{43}$/), loads: 8 });
   },
 );
 
