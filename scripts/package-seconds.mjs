@@ -10,12 +10,12 @@
 export const PACKAGE_SECONDS = {
   core: {
     unit: 45,
-    simulations: 80,
+    simulations: 95,
     io: 40,
     'real-time': 15,
     browser: 155,
     'browser-core': 45,
-    'cross-browser': 280,
+    'cross-browser': 360,
     redis: 5,
     'model-check': 35,
     fuzz: 20,

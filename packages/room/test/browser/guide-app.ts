@@ -1,6 +1,6 @@
 import * as tabs from '@doyen/core/tabs';
 import * as replicated from '@doyen/room/replicated';
-import { joinRoom, secretFromUrl } from '../../src/index.ts';
+import { defineRoom, joinRoom, secretFromUrl } from '../../src/index.ts';
 
 const LATENCY_MS = 40;
 
@@ -17,6 +17,7 @@ const show = (value: unknown) => void output.push(value);
 Object.assign(globalThis, {
   app: { output, joinTabs: tabs.join },
   joinRoom,
+  defineRoom,
   secretFromUrl,
   replicated: replicated.replicated,
   render: show,
