@@ -48,7 +48,7 @@ test('R36: resolves with the saved copy, and holds calls until the room is ready
   handler().discovery(0);
   expect(await call).toBe(2);
   expect([...seen]).toEqual(['a false', 'a true', 'a,b true']);
-  expect(onProgress).toHaveBeenLastCalledWith(1);
+  expect(onProgress).toHaveBeenLastCalledWith(1, { unreachable: 0 });
 });
 
 test('R36: previews the calls that only another saved copy has', async () => {
