@@ -58,7 +58,8 @@ export interface FeedOptions<Api, Keyed extends boolean>
   /**
    * Orders two cursors, as for `sort()`. Pass it only if cursors always grow and each names a
    * single event. A snapshot's cursor then need not be an event's, as with a sequence number that
-   * several feeds share. Without it, such a snapshot costs an extra connection until the next event.
+   * several feeds share. Without it, such a snapshot costs an extra connection until the next
+   * event.
    *
    * If it throws or does not return a number, the listener's `onError` is called, and the server
    * is asked instead.
