@@ -38,7 +38,8 @@ test('search ranks guides first, and finds API names and error codes', async ({ 
     ['joinRoom', /\/functions\/joinRoom\.html/],
     ['quorum', /^\/docs\/guide\//],
     ['undo', /\/editor\.html#undo-and-redo$/],
-    ['cursor', /\/coordinator\.html#live-cursors$/],
+    ['cursor', /\/feed\.html/],
+    ['live cursors', /\/coordinator\.html#live-cursors$/],
     ['Liveblocks', /\/comparison\.html#liveblocks$/],
     ['transport-failed', /\/errors\.html#transport-failed$/],
   ] as const) {

@@ -146,7 +146,7 @@ test.each([
   [
     'ORIGINS',
     'capacitor://localhost,https://*.vercel.app',
-    `createSignalingServer(): origins are exact, so "https://*.vercel.app" would match nothing. List each origin, or pass origins: '*' to createSignalingServer() and check the origin that authorize receives.`,
+    `createSignalingServer(): origins are exact, so "https://*.vercel.app" would match nothing. List each origin, or pass origins: '*' to createSignalingServer() and check the origin that authorize receives. With '*', authenticate by token, not by cookie.`,
   ],
   [
     'ORIGINS',

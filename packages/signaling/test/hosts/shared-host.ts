@@ -16,7 +16,8 @@ import { OPTIONS, type OptionsName } from './options.ts';
 
 const INSTANCES = 3;
 // How many groups to prestart per option set. Otherwise every test would wait 2 s for discovery.
-const GROUPS = { none: 22, others: 2 };
+const GROUPS: Partial<Record<OptionsName, number>> = { none: 22, named: 3 };
+const DEFAULT_GROUPS = 2;
 
 /** Instances in this process that share their rooms over a real broker. */
 export async function startShared(client: ClientName): Promise<Host> {
@@ -28,8 +29,7 @@ export async function startShared(client: ClientName): Promise<Host> {
     groups.push({ options, group: new Group(options, await Promise.all(backplanes)) });
   };
   for (const options of Object.keys(OPTIONS) as OptionsName[])
-    for (let i = 0; i < (options === 'none' ? GROUPS.none : GROUPS.others); i += 1)
-      await start(options);
+    for (let i = 0; i < (GROUPS[options] ?? DEFAULT_GROUPS); i += 1) await start(options);
   const groupAt = (url: string): Group => {
     const group = groups.find((each) => each.url === url)?.group;
     if (group === undefined) throw new Error(`nothing is served at ${url}`);

@@ -3,8 +3,8 @@ import { createRoomServer } from '../../../src/node/index.ts';
 import { CINEMA } from '../../server/guide.ts';
 import { createFolder } from '../../server/site.ts';
 
-/** A script that declares the guide's `cinema`. */
-export const DECLARE_CINEMA = CINEMA.replace('export ', '');
+/** A script that declares the guide's `cinema`. `defineRoom()` would only return its argument. */
+export const DECLARE_CINEMA = CINEMA.replace(/^import .*|export |defineRoom/gm, '');
 
 /**
  * Serves the guide's cinema until the test ends. While the `gate` is closed, pages keep trying to
