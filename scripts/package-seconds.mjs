@@ -10,6 +10,7 @@
 export const PACKAGE_SECONDS = {
   core: {
     unit: 45,
+    isolated: 5,
     simulations: 95,
     io: 40,
     'real-time': 15,
