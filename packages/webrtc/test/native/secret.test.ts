@@ -59,7 +59,11 @@ describe('a room with a secret', () => {
     );
     await exchange(a, b);
     expect([sockets.length, signals.length > 0]).toEqual([1, true]);
-    expect([...seen, sockets[0]?.url].join()).not.toMatch(/its-name|sdp|offer|candidate/);
+
+    // Ciphertext is random base64, which contains a short word such as "sdp" by chance. In JSON,
+    // that word would be in quotes, and those are escaped if the JSON is inside a string.
+    const plaintext = /its-name|candidate|"(sdp|offer)\\*"/;
+    expect([...seen, sockets[0]?.url].join()).not.toMatch(plaintext);
   });
 
   it('W6: rejects and reports a peer with a different secret', async () => {
