@@ -497,6 +497,12 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [[CLIENT, 'this.#waiting.appendTo(chunks)', 'chunks']],
   },
   {
+    name: 'D22c: an idle page is connected as soon as it hears its server again',
+    profile: 'named-idle',
+    seed: 1,
+    edits: [[REPLICA, 'current.ballot === this.#acceptor.promised &&', '']],
+  },
+  {
     name: 'R38a: a saved call gets no conflict check',
     profile: 'server-waiting',
     seed: 1,

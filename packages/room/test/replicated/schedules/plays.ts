@@ -2,6 +2,7 @@
 import { SERVER_ID } from '@doyen/core/internal';
 import type { Application } from './application.ts';
 import { FAULTS, type Fault, pickVictim } from './faults.ts';
+import { isPrefix } from './history.ts';
 import type { Script, World } from './world.ts';
 
 /** Overlapping faults. Each gap between two is at most one of `gapsMs`. */
@@ -52,6 +53,46 @@ export async function deadSockets(world: World): Promise<void> {
     world.isLull = false;
     await world.runUntil(isForked, 30_000);
     history.check(!isForked(), 'forked', 'a page carried on alone because its socket had died');
+  }
+}
+
+/**
+ * Idle pages lose the server for up to ten minutes, while others may go on calling it. A page that
+ * says `connected` again must have what the server had committed when it returned (D22c).
+ */
+export async function idleOutages(world: World): Promise<void> {
+  const { sim, history } = world;
+  for (let count = 0; count < 3; count++) {
+    // A page that has never been ready has no copy, and can only wait for the server (D22a).
+    if (world.chance(0.5)) FAULTS.sibling(world);
+    await finishCalls(world, allBut(world, [SERVER_ID]));
+    await world.run(0, world.pick([100, 30_000]));
+
+    const pages = world.running.filter(({ isServer }) => !isServer);
+    const { device } = world.pick(pages).observer;
+    const away = pages.filter(({ observer }) => observer.device === device);
+    sim.net.partition([away.map(({ node }) => node.id)]);
+    for (let step = world.between(0, 3); step > 0; step--) {
+      await startStep(world);
+      await world.run(0, 10_000);
+      if (world.chance(0.3)) FAULTS[world.pick(['deploy', 'outage'])](world);
+    }
+    await world.eventually('unsettled', 'a page without its server is not provisional', () =>
+      away.every(({ state }) => state?.status === 'provisional'),
+    );
+    await world.run(0, world.pick([100, 20_000, 20_000, 600_000]));
+
+    const committed = history.agreed;
+    const hasReturned = ({ state, observer }: Application) => {
+      if (state?.status !== 'connected') return false;
+      history.check(isPrefix(committed, state.value.log), 'stale', `${observer.name} is connected`);
+      return true;
+    };
+    const subscriptions = away.map((page) => page.state?.subscribe(() => hasReturned(page)));
+    FAULTS.revive(world);
+    sim.net.heal();
+    await world.eventually('stuck', 'an idle page did not return', () => away.every(hasReturned));
+    for (const unsubscribe of subscriptions) unsubscribe?.();
   }
 }
 
