@@ -1,5 +1,5 @@
 // Runs the guide's servers with node, and its pages in this process.
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
@@ -9,7 +9,7 @@ import { expect, type TestContext, test, vi } from 'vitest';
 import { root } from '../../../../scripts/workspace.mjs';
 import { createSecret } from '../../src/index.ts';
 import { GUIDE, open, snippet, withDefinition } from '../server/guide.ts';
-import { createFolder, SOON } from '../server/site.ts';
+import { createFolder, SOON, visitorsOf } from '../server/site.ts';
 import { FOR_NODE } from './process.ts';
 
 /** Bundles a server that prints its port first, and returns a function that starts it. */
@@ -18,14 +18,15 @@ async function prepare(context: TestContext, code: string) {
   const contents = withDefinition(code);
   const stdin = { contents, loader: 'ts', resolveDir: import.meta.dirname } as const;
   await build({ ...FOR_NODE, stdin, outfile: path.join(cwd, 'server.mjs') });
-  return async () => {
-    const child = spawn(process.execPath, ['server.mjs'], { cwd });
+  return async ([command = process.execPath, ...args]: string[] = []) => {
+    const child = spawn(command, [...args, 'server.mjs'], { cwd });
     const exited = once(child, 'exit');
     const end = (signal: NodeJS.Signals) => child.kill(signal) && exited;
     context.onTestFinished(async () => void (await end('SIGKILL')));
     const errors: string[] = [];
     createInterface(child.stderr).on('line', (line) => errors.push(line));
-    const [port] = await once(createInterface(child.stdout), 'line');
+    const [port] = await Promise.race([once(createInterface(child.stdout), 'line'), exited]);
+    expect(child.signalCode ?? child.exitCode).toBe(null);
     return { port: Number(port), cwd, errors, end };
   };
 }
@@ -53,6 +54,46 @@ test("D40: the guide's cinema needs no setup, and keeps a sold seat through a ki
   expect(notify.mock.calls).toEqual([['A1 is yours.'], ['Seat taken']]);
   expect(await second.end('SIGTERM')).toEqual([0, null]);
   expect(existsSync(path.join(folder, 'lock'))).toBe(false);
+});
+
+/** It sends itself SIGTERM, and prints its port if it survives. */
+const SIGNALED = `
+  const { createRoomServer } = await import('@doyen/room/node');
+  const actions = { add: (list, item) => list.push(item) };
+  const rooms = createRoomServer({ initial: [], actions, directory: 'rooms', authorize: () => true });
+  const { port } = await rooms.listen();
+  // Signals are handled in order. A listener for SIGTERM itself would change the outcome.
+  process.on('SIGWINCH', () => console.log(port));
+  process.kill(process.pid, 'SIGTERM');
+  process.kill(process.pid, 'SIGWINCH');`;
+
+/** Creates a PID namespace, or imitates one on a system that forbids that. */
+function asFirstProcess() {
+  const flags = ['--map-root-user', '--pid', '--fork', '--kill-child'];
+  if (spawnSync('unshare', [...flags, 'true']).status === 0) {
+    return { prelude: '', command: ['unshare', ...flags, process.execPath] };
+  }
+
+  const prelude = `Object.defineProperty(process, 'pid', { value: 1 });
+    process.kill = (_pid, signal) => process.emit(signal);`;
+  return { prelude, command: [] };
+}
+
+test.for([
+  { where: "as a container's first process", ...asFirstProcess() },
+  {
+    where: 'if the app began to listen for it before the import',
+    prelude: "process.once('SIGTERM', () => {});",
+    command: [],
+  },
+])('D40a: a server keeps its lock after SIGTERM $where', async ({ prelude, command }, context) => {
+  const start = await prepare(context, prelude + SIGNALED);
+  const { port, cwd, errors } = await start(command);
+  expect(existsSync(path.join(cwd, 'rooms/lock'))).toBe(true);
+
+  const room = await visitorsOf(port, context).visit('ann');
+  expect(await room.actions.add('after', { final: true })).toBe(1);
+  expect(errors).toEqual([]);
 });
 
 const APP = `
@@ -84,7 +125,7 @@ test("D31, D32: the guide's login, dashboard, backend and deletion work together
     `authorize({ cluster, headers, token }) { ${/`(if \(token\).*?)`/.exec(guide)?.[1]};`,
   );
   const others = withoutOwnImports(backend + snippet('deleteCinema'));
-  const { port } = await (await prepare(context, [APP, login, others].join('\n')))();
+  const { port, end } = await (await prepare(context, [APP, login, others].join('\n')))();
   const origin = `http://127.0.0.1:${port}`;
   const get = async (route: string) => (await fetch(origin + route)).json();
   const visit = (user: string) =>
@@ -97,4 +138,5 @@ test("D31, D32: the guide's login, dashboard, backend and deletion work together
   await expect.poll(() => get('/sales'), SOON).toEqual({ cinema: 2 });
   await get('/delete');
   await expect(ann.actions.buy('C3')).rejects.toMatchObject({ code: 'removed' });
+  expect(await end('SIGINT')).toEqual([0, null]);
 });
