@@ -5,12 +5,13 @@ import { Attacker, type Source } from '../../../../test-support/fuzz/attacker.ts
 import { Dice } from '../../../../test-support/fuzz/dice.ts';
 import { numberOf } from '../../src/replicated/protocol/ballot.ts';
 import { type Message, TRANSFER_KINDS } from '../../src/replicated/protocol/messages.ts';
+import { NO_CHANGE } from '../../src/replicated/value/fingerprint.ts';
 import { meterJson } from '../replicated/json-meter.ts';
 import { namedRoom, usedRoom } from '../replicated/named-room.ts';
 import { drive } from '../replicated/room.ts';
 import { codesOf, range } from '../replicated/story.ts';
 import { Wiretap } from '../replicated/wiretap.ts';
-import { costlyCall, packedCall, partsOf } from './transfers.ts';
+import { costlyCall, junkOf, packedCall, partsOf } from './transfers.ts';
 
 const ROUNDS = 4;
 const MESSAGES_PER_ROUND = 1500;
@@ -175,5 +176,51 @@ test.each(seeds(2))(
     }
     expect(server.value).toHaveLength(13);
     expect(sim.ids.flatMap((id) => codesOf(sim, id, 'fault'))).toEqual([]);
+  },
+);
+
+test.each(seeds(2))(
+  'D33a, D33b: a refused call adds little to storage, whatever its size (seed %i)',
+  async (seed) => {
+    const dice = new Dice(seed);
+    const { sim, server, ada, bob, stored } = await usedRoom({ seed });
+    const tap = new Wiretap(sim);
+    await ada.add('second');
+    const ballot = tap.ballotOf('bob');
+    const junk = () =>
+      dice.once(2)
+        ? junkOf(dice.pick([30, 900, 20_000, 60_000]))
+        : 'x'.repeat(dice.pick([30, 900, 20_000, 1_000_000]));
+    const from = { id: 'bob', instance: bob.node.instance, user: 'bob' };
+
+    for (let id = 1; id <= 60; id++) {
+      const name = dice.pick(['refuse', 'quote', 'ignore', 'touch', 'unknown'.repeat(70)]);
+      const call = { id, name, input: junk() };
+      const claim = dice.pick([
+        {},
+        { fingerprint: NO_CHANGE },
+        { fingerprint: NO_CHANGE, name: 'add' },
+        { fingerprint: NO_CHANGE, isWaiting: true },
+        { fingerprint: 'A'.repeat(NO_CHANGE.length) },
+        { error: junk() },
+        { error: { kind: 'error', className: '', name: junk(), message: '', fields: [] } },
+        { from: { ...from, meta: junkOf(4000) } },
+      ]);
+      const message = dice.pick([
+        { type: 'calls', ballot, seenIndex: 1, previousId: 0, user: 'bob', calls: [call] },
+        { type: 'replay', ballot, calls: [{ ...call, from, time: 1, ...claim }] },
+      ] as const);
+
+      const before = stored().length;
+      const data = new TextEncoder().encode(JSON.stringify(['list', message]));
+      for (const packet of partsOf('list', { kind: message.type, id }, data)) {
+        tap.inject('bob', SERVER_ID, packet);
+      }
+      await sim.run(500);
+      // A call that was dropped would prove nothing. A compaction makes the difference negative.
+      expect(stored().length, `call ${id}`).not.toBe(before);
+      expect(stored().length - before, `call ${id}`).toBeLessThan(4096);
+    }
+    expect(server.value).toEqual(['ada: first', 'ada: second']);
   },
 );

@@ -10,6 +10,9 @@ export function costlyCall(state: string, bytes: number): Uint8Array {
   return new TextEncoder().encode(`["${state}",{${fields},"calls":[${call}]}]`);
 }
 
+/** A value of about this size as JSON, which takes dozens of times as much memory. */
+export const junkOf = (bytes: number): never[][] => Array.from({ length: bytes / 3 }, () => []);
+
 /** Splits a message into the packets of one transfer. */
 export function partsOf(
   state: string,

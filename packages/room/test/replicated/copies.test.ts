@@ -17,8 +17,8 @@ function laptop() {
       ...options,
       actions: {
         add: (items, item: string) => items.push(item),
-        refuse(_items, _item: string) {
-          throw new Error('Refused');
+        refuse(_items, item: string) {
+          throw new Error('Refused', { cause: item });
         },
       },
     });

@@ -32,6 +32,8 @@ export function namedRoom(options: NamedRoomOptions = {}) {
   const diskMs: Record<string, number> = {};
   /** Every entry that an action has added on the server. */
   const executed = new Set<string>();
+  /** The input of every run of `ignore()` and `touch()`, on any member. */
+  const ignored: unknown[] = [];
 
   /** Opens or reloads a page, or deploys the server. */
   function open(
@@ -55,7 +57,11 @@ export function namedRoom(options: NamedRoomOptions = {}) {
     const state = replicated(node, 'list', [] as string[], {
       ...(!isServer && { user }),
       ...(version > 0 && { version, migrate: (list: unknown) => list as string[] }),
+      overwrite: ['touch'],
       actions: {
+        ...REFUSALS,
+        ignore: (_, input: unknown) => void ignored.push(input),
+        touch: (_, input: unknown) => void ignored.push(input),
         add(list, item: string, { from, isTimer }: ActionContext) {
           const entry = `${isTimer ? 'timer of ' : ''}${from.user}: ${item}`;
           if (isServer) executed.add(entry);
@@ -85,7 +91,13 @@ export function namedRoom(options: NamedRoomOptions = {}) {
     };
   }
 
-  return { sim, open, backUp, disks, diskMs, executed };
+  /** Everything on the disk of the server, or of a user. */
+  const stored = (id = SERVER_ID): string =>
+    [...(disks[id]?.logs.values() ?? [])]
+      .flatMap(({ entries }) => entries.map(({ text }) => text))
+      .join('');
+
+  return { sim, open, backUp, stored, ignored, disks, diskMs, executed };
 }
 
 /** A {@link namedRoom} with its server and three pages, in which Ada has added `first`. */
@@ -99,5 +111,22 @@ export async function usedRoom(options: NamedRoomOptions = {}) {
   await sim.run(3000);
   return { ...world, server, ada, bob, cat };
 }
+
+/** The ways in which an action can turn a call down. */
+const REFUSALS = {
+  refuse(_: string[], __: unknown): void {
+    throw new Error('Refused');
+  },
+  /** Repeats its input in its error, as validation libraries do. */
+  quote(_: string[], input: unknown): void {
+    const error = new RangeError(`Invalid: ${JSON.stringify(input)}`);
+    throw Object.assign(error, { code: 'invalid', input });
+  },
+  claim(list: string[], item: string): void {
+    if (list.includes(item)) throw new Error('Taken');
+    list.push(item);
+  },
+  offer: (list: string[], item: string) => !list.includes(item) && list.push(item),
+};
 
 const userOf = (id: string): string => id.split('/')[0] as string;

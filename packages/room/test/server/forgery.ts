@@ -1,9 +1,11 @@
 import type { MeshNode } from '@doyen/core';
 import { REPLICATION_CHANNEL, SERVER_ID } from '@doyen/core/internal';
-import { test } from 'vitest';
+import { test, vi } from 'vitest';
 import { EMPTY_CALLER_TABLE } from '../../src/replicated/protocol/callers.ts';
 import { EMPTY_LOG } from '../../src/replicated/protocol/log.ts';
 import { instancePrefixOf } from '../../src/replicated/protocol/users.ts';
+import { NO_CHANGE } from '../../src/replicated/value/fingerprint.ts';
+import { junkOf } from '../fuzz/transfers.ts';
 import type { StartSite } from './site.ts';
 
 /** Sends the server a replication message, as a modified page could. */
@@ -59,6 +61,32 @@ export function forgeryTests(start: StartSite): void {
     };
     await bob.actions.sign();
     expect(bob.value).toEqual(expected);
+  });
+
+  test.concurrent('D33a: calls that change nothing leave little for the next server to load', async (context) => {
+    const { expect } = context;
+    const site = await start(context);
+    const bob = await site.visit('bob');
+    const send = vi.spyOn(bob.node.engine, 'send');
+    await bob.actions.add('kept');
+    const sent = send.mock.calls.map(([{ data }]) => new TextDecoder().decode(data as Uint8Array));
+    const [, { ballot }] = JSON.parse(sent.find((text) => text.includes('"calls"')) as string);
+
+    const junk = junkOf(50_000);
+    const from = { id: 'bob', instance: `${instancePrefixOf('bob')}page`, user: 'bob' };
+    const calls = [
+      { id: 1, name: 'add', from, time: Date.now(), error: junk, isWaiting: true },
+      { id: 2, name: 'add', from, time: Date.now(), input: junk, fingerprint: NO_CHANGE },
+    ];
+    forge(bob.node, { type: 'replay', ballot, calls });
+    await expect(bob.actions.fail(junk, { final: true })).rejects.toThrow('Failed');
+    await bob.actions.ignore(junk, { final: true });
+    expect(await site.ask('errors')).toEqual([]);
+    await bob.node.leave();
+
+    await site.deploy();
+    expect((await site.visit('cat')).value).toEqual(['kept']);
+    expect(await site.ask('longestParsed')).toBeLessThan(16 * 1024);
   });
 
   test.concurrent('D30: trustMembers must be a boolean', async (context) => {

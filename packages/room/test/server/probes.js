@@ -54,6 +54,7 @@ export function optionsOf(env) {
       add: (list, item) => list.push(item),
       sign: (list, _, call) => void list.push(call.from.user),
       failLater: (_, __, call) => void call.after(1, 'fail'),
+      ignore: () => undefined,
       fail() {
         throw new Error('Failed');
       },

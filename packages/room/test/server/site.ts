@@ -39,7 +39,8 @@ export const actions = {
   add: (list: string[], item: string) => list.push(item),
   sign: (list: string[], _: undefined, call: ActionContext) => void list.push(call.from.user),
   failLater: (_: string[], __: undefined, call: ActionContext) => void call.after(1, 'fail'),
-  fail(): void {
+  ignore: (_: string[], __: unknown) => undefined,
+  fail(_: string[], __?: unknown): void {
     throw new Error('Failed');
   },
   addLater: (_: string[], ms: number, call: ActionContext) => void call.after(ms, 'add', 'timer'),

@@ -335,7 +335,10 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R13: a call that has failed runs again',
     profile: 'rooms-merges',
     seed: 1,
-    edits: [['protocol/actions.ts', 'call.error !== undefined', 'false']],
+    edits: [
+      ['protocol/actions.ts', 'call.error !== undefined', 'false'],
+      ['protocol/coordinator/records.ts', 'else if (input', 'if (input'],
+    ],
   },
   {
     name: 'R23: rejections are not reported',
@@ -491,16 +494,16 @@ export const MUTANTS: readonly Mutant[] = [
     edits: [[SERVER, 'order || compareStakes', 'compareStakes']],
   },
   {
-    name: 'R38: waiting calls are not saved',
-    profile: 'rooms-waiting',
-    seed: 1,
-    edits: [[CLIENT, 'this.#waiting.appendTo(chunks)', 'chunks']],
-  },
-  {
     name: 'D22c: an idle page is connected as soon as it hears its server again',
     profile: 'named-idle',
     seed: 1,
     edits: [[REPLICA, 'current.ballot === this.#acceptor.promised &&', '']],
+  },
+  {
+    name: 'R38: waiting calls are not saved',
+    profile: 'rooms-waiting',
+    seed: 1,
+    edits: [[CLIENT, 'this.#waiting.appendTo(chunks)', 'chunks']],
   },
   {
     name: 'R38a: a saved call gets no conflict check',

@@ -1,0 +1,70 @@
+// What a call leaves in the caller table and in the log.
+import type { Execution } from '../actions.ts';
+import { roundRecordTime } from '../callers.ts';
+import { previousIdOf } from '../log.ts';
+import type { CallerRecord, LoggedCall, OpenSnapshot } from '../snapshot.ts';
+
+export interface FinishedCall {
+  readonly call: LoggedCall;
+  readonly isReplay: boolean;
+  readonly execution: Execution;
+  /** The caller's record before this call. */
+  readonly old: CallerRecord | undefined;
+}
+
+type Writable<T> = { -readonly [Key in keyof T]: T[Key] };
+
+export function callerRecordOf(
+  { call, isReplay, execution, old }: FinishedCall,
+  reply: Execution['outcome'] | undefined,
+): CallerRecord {
+  const { id, from } = call;
+  const { snapshot, outcome } = execution;
+  const outcomes = old?.outcomes ?? [];
+  const record: Writable<CallerRecord> = {
+    ...old,
+    instance: from.instance,
+    id,
+    index: snapshot.index,
+    time: Math.max(old?.time ?? 0, recordTimeOf(snapshot, call)),
+    outcomes: reply ? [...outcomes, { id, ...reply }] : outcomes,
+  };
+  if (!isReplay) return record;
+
+  // Without these marks, a device would miss a loss once the call has left the log (R23).
+  const previousId = previousIdOf(call);
+  if (previousId > (old?.id ?? 0)) {
+    record.undoneId = previousId;
+    record.skippedId = previousId;
+  }
+  if ('error' in outcome && call.error === undefined) record.undoneId = id;
+  return record;
+}
+
+export function logEntryOf({ call, isReplay, execution, old }: FinishedCall): LoggedCall {
+  const { id, name, input, from, time, sentAt } = call;
+  const { outcome } = execution;
+  const entry: Writable<LoggedCall> = { id, name, from, time };
+
+  // A call that has failed never runs again, so nothing needs its input (R13c).
+  if ('error' in outcome) entry.error = outcome.error;
+  else if (input !== undefined) entry.input = input;
+
+  const fingerprint = isReplay ? call.fingerprint : execution.fingerprint?.();
+  const previousId = old?.id ?? 0;
+  if (fingerprint !== undefined) entry.fingerprint = fingerprint;
+  if (sentAt !== undefined) entry.sentAt = sentAt;
+  if (previousId !== id - 1) entry.previousId = previousId;
+  return entry;
+}
+
+/**
+ * The limit keeps a replay from a wild clock from becoming the horizon, which would shut out every
+ * later replay.
+ */
+function recordTimeOf(snapshot: OpenSnapshot, call: LoggedCall): number {
+  const time = Math.max(snapshot.time, Math.min(call.time, snapshot.time + MAX_FORK_SKEW_MS));
+  return roundRecordTime(time);
+}
+
+const MAX_FORK_SKEW_MS = 86_400_000;
