@@ -34,7 +34,14 @@ async function idlePage(options = {}) {
     { ...counter, authorize } as unknown as AnyOptions,
     async () => ownership,
   );
-  const network = { stalledUntil: 0, sentCount: 0, sockets: [] as SlowSocket[] };
+  const network = {
+    stalledUntil: 0,
+    oneWayMs: ONE_WAY_MS,
+    sentCount: 0,
+    sockets: [] as SlowSocket[],
+  };
+  const connection = new EventTarget();
+  vi.stubGlobal('navigator', { connection });
 
   class SlowSocket extends EventTarget {
     readyState = 1;
@@ -73,7 +80,7 @@ async function idlePage(options = {}) {
 
     #travel(trips: number, arrive: () => void): void {
       const stalledMs = Math.max(0, network.stalledUntil - Date.now());
-      if (!this.isDead) setTimeout(arrive, stalledMs + trips * ONE_WAY_MS);
+      if (!this.isDead) setTimeout(arrive, stalledMs + trips * network.oneWayMs);
     }
   }
 
@@ -91,7 +98,16 @@ async function idlePage(options = {}) {
   room.node.addEventListener('fault', () => undefined);
   const statuses = new Set<string>();
   room.subscribe(() => statuses.add(room.status));
-  return { room, network, statuses };
+
+  /** Fires `change` on `navigator.connection` once a second. */
+  async function reportChanges(count: number): Promise<void> {
+    for (let index = 0; index < count; index++) {
+      connection.dispatchEvent(new Event('change'));
+      await vi.advanceTimersByTimeAsync(1000);
+    }
+  }
+
+  return { room, network, statuses, reportChanges };
 }
 
 const copyOf = (message: unknown) =>
@@ -120,4 +136,51 @@ it.each([
   network.sentCount = 0;
   await vi.advanceTimersByTimeAsync(600_000);
   expect(Math.round(network.sentCount / 10)).toBe(count);
+});
+
+it('W22c: a resting page replaces a dead socket when its network changes', async () => {
+  const { network, statuses, reportChanges } = await idlePage();
+  network.oneWayMs = 20;
+  for (const socket of network.sockets) socket.isDead = true;
+
+  await reportChanges(3);
+
+  expect(network.sockets[0]?.readyState).toBe(3);
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(network.sockets.map(({ readyState }) => readyState)).toEqual([3, 3, 1]);
+  expect(statuses).not.toContain('provisional');
+});
+
+it.each([
+  ['round trips of 5 s', () => ({ oneWayMs: 2500 })],
+  ['a stall of 4 s', () => ({ stalledUntil: Date.now() + 4000 })],
+])('W22c: a change to a network with %s keeps the socket', async (_, conditions) => {
+  const { network, reportChanges } = await idlePage();
+  await reportChanges(1);
+  Object.assign(network, conditions());
+
+  await reportChanges(30);
+
+  expect(network.sockets[0]?.readyState).toBe(1);
+});
+
+it('W22c: a change of bandwidth costs one keepalive, and does not wake the room', async () => {
+  const { network, reportChanges } = await idlePage();
+  network.sentCount = 0;
+
+  await reportChanges(30);
+  await vi.advanceTimersByTimeAsync(15_000);
+
+  expect([network.sentCount, network.sockets.length]).toEqual([30, 1]);
+});
+
+it('W22c: changes add no attempts to connect while the network is down', async () => {
+  const { network, reportChanges } = await idlePage();
+  await reportChanges(1);
+  network.stalledUntil = Date.now() + 60_000;
+  network.sentCount = 0;
+
+  await reportChanges(10);
+
+  expect([network.sentCount, network.sockets.length]).toEqual([1, 2]);
 });
