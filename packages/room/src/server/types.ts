@@ -50,9 +50,9 @@ export interface BaseServerOptions<State, A extends Actions<State>>
   ) => boolean | Permission | Promise<boolean | Permission>;
   /**
    * Called when a room's state has been saved, so that you can copy parts of it to your own tables.
-   * It runs at most once a second, and always for the last change. Once an action has succeeded in
-   * a room, it also runs whenever that room opens, in case a crash or a storage outage made it miss
-   * a change.
+   * It runs at most once a second, except at a shutdown, and always for the last change. Once an
+   * action has succeeded in a room, it also runs whenever that room opens, in case a crash or a
+   * storage outage made it miss a change.
    *
    * Actions do not wait for it, and its calls for one room do not overlap. If a call throws, or is
    * still running after 30 s, `onError` is called. The call is then retried with the latest value,

@@ -4,6 +4,7 @@
 import { LEAVE_MS } from '../../../../base/waits.ts';
 import { isDue, wake } from '../context.ts';
 import { asMessage } from '../wire/message.ts';
+import { isServer } from './room-server.ts';
 import { others } from './roster.ts';
 import { broadcast } from './router.ts';
 import type { View } from './view.ts';
@@ -22,6 +23,10 @@ export function beginLeave(view: View): void {
 export function pollLeave(view: View): boolean {
   const { leave } = view;
   if (!leave) return false;
+  // A room's server closes its sockets first, so no acknowledgment can arrive. Waiting for one
+  // would only keep the room from its next owner (M7d).
+  if (isServer(view.self) && view.links.size === 0) return true;
+
   if (view.now >= leave.at) {
     leave.at = view.now + RETRY_MS;
     broadcast(view, asMessage({ ...view.self.record, status: 'left' }));

@@ -1,6 +1,7 @@
 // Handles incompatible nodes: duplicate ids (M18) and mismatched elections (E12). Both ends refuse
 // the link and keep running. The smaller side is ineligible while it can hear the larger one, so a
 // single node cannot block a cluster.
+import { SERVER_ID } from '../../../../base/member.ts';
 import { emit, wake } from '../context.ts';
 import { isUsable, type Link, linksOf, type Refusal } from '../links/links.ts';
 import { timeoutOf } from '../links/pings.ts';
@@ -9,7 +10,7 @@ import { compareDuplicates, type MemberRecord } from '../wire/record.ts';
 import { accusationOf } from './detector.ts';
 import type { Entry } from './entry.ts';
 import { answeredAt, pingNow } from './pinger.ts';
-import { isLeftToServer } from './room-server.ts';
+import { isDialedServer, isLeftToServer, isServer } from './room-server.ts';
 import { addMember, removeMember, store } from './roster.ts';
 import { post, send } from './router.ts';
 import type { View } from './view.ts';
@@ -43,6 +44,14 @@ export function refuseDuplicate(view: View, link: Link, id: string, isAhead: boo
  * claim to prove that it is alive, because its first message may have been delayed.
  */
 export function handleRival(view: View, member: Entry, rival: MemberRecord): void {
+  // A page's own socket shows who its server is. A probe would delay every deploy, and would favor
+  // an impostor or a stale owner that still answers through another member (M27).
+  const isDialed = isDialedServer(view, member.instance);
+  if (isServer(member) && !isDialed && isDialedServer(view, rival.instance)) {
+    replace(view, member.record, rival);
+    return;
+  }
+
   // On a slow network the member gets more time.
   const [link = member.indirect] = linksOf(view, member.instance);
   const silentAt = member.heardAt + Math.max(REPLACE_AFTER_MS, 2 * timeoutOf(link));
@@ -54,7 +63,8 @@ export function handleRival(view: View, member: Entry, rival: MemberRecord): voi
   } else if (answeredAt(view, member) >= member.rival.at) {
     // Both are alive. The rival's birth is self-reported, so an earlier one needs `vouch()`.
     const isLate = view.now >= member.rival.at + view.options.detection.suspicionMs;
-    if (isLate || compareDuplicates(member.record, rival) < 0) refuseInstance(view, rival);
+    const isYounger = compareDuplicates(member.record, rival) < 0;
+    if (isDialed || isLate || isYounger) refuseInstance(view, rival);
     else member.duplicate = rival.instance;
   } else if (view.now >= silentAt) replace(view, member.record, rival);
 }
@@ -90,11 +100,14 @@ export function isDuplicate(view: View): boolean {
   return (duplicates > 1 || count(view, isLasting) > 0) && count(view, isUsable) === 0;
 }
 
-/** Permanently rejects an instance and notifies it. */
+/** Rejects an instance and notifies it. That is permanent, except for a room's server (M27a). */
 function refuseInstance(view: View, record: MemberRecord): void {
-  const refused = store(view, { ...record, status: 'replaced' });
+  const refused: MemberRecord = { ...record, status: 'replaced' };
+  // This may be the real server, heard through a sibling tab while this one is at a stale owner.
+  if (record.id !== SERVER_ID) store(view, refused);
+
   for (const link of linksOf(view, record.instance)) {
-    send(view, link, asMessage(refused.record));
+    send(view, link, asMessage(refused));
     refuseDuplicate(view, link, record.id, false);
   }
 }
