@@ -360,6 +360,20 @@ test.each([
   },
 );
 
+test.each([
+  ['the command', () => bundleCommand()],
+  ["the guide's server", () => bundleExample('../../../docs/guide/signaling.md')],
+])('S33a: %s reports a proxy that sends no address, once', async (_name, bundleServer) => {
+  const APP = 'https://app.example';
+  const env = { APP, PORT: '0', TRUST_PROXY: '1', TURN: 'turn.example', TURN_SECRET: 'secret' };
+  const { child, waitForOutput, output } = run(await bundleServer(), env);
+  const url = `${await waitForOutput(/(ws:\S+)/)}/rooms/${ROOM}`;
+  for (let at = 0; at < 3; at += 1) await new RawSocket(url).waitFor('welcome');
+
+  await new Promise((resolve) => child.once('close', resolve).kill('SIGKILL'));
+  expect(output().match(/address failed.*X-Forwarded-For/g)).toHaveLength(1);
+});
+
 test(
   'S23: the server in docs/guide/signaling.md checks tokens and issues TURN credentials',
   LIMIT,

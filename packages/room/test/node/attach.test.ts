@@ -250,3 +250,30 @@ test.for([
     expect(warn.mock.calls.join()).not.toContain('Retrying');
   },
 );
+
+test.for([undefined, 'undefined', ''])(
+  "D35a: an address of %j is reported once, and replaced with the socket's",
+  async (address, context) => {
+    const authorize = vi.fn(({ address }: { address: string }) => address === '127.0.0.1');
+    const site = await setUp(context, { address: () => address, authorize });
+
+    for (const token of ['ann', 'bob']) {
+      expect((await knock(site, { token })).answer).toBe('greeted');
+    }
+    expect(site.onError).toHaveBeenCalledOnce();
+    expect(String(site.onError.mock.lastCall)).toContain('X-Forwarded-For');
+  },
+);
+
+test('D35a: a server without the address option warns once about a proxy', async (context) => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+  context.onTestFinished(() => warn.mockRestore());
+  const site = await setUp(context);
+  await site.intrude([]);
+  expect(warn).not.toHaveBeenCalled();
+
+  const headers = { 'x-forwarded-for': '192.0.2.1' };
+  await site.intrude([], { headers });
+  await site.intrude([], { headers });
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('the address option')]]);
+});

@@ -64,7 +64,7 @@ try {
   const rooms = createRoomServer({
     ...optionsOf(process.env),
     ...(pool ? { database, instanceUrl: INSTANCE_URL } : { directory: DIRECTORY }),
-    address: ({ headers }) => headers['cf-connecting-ip'] ?? '',
+    address: ({ headers, socket }) => headers['cf-connecting-ip'] || socket.remoteAddress,
   });
   process.once('SIGTERM', () => rooms.close().then(() => process.exit()));
   commands = {

@@ -18,12 +18,13 @@ export interface SignalingServerOptions extends AccessOptions {
   /** The base path for room URLs. @defaultValue '/v1' */
   readonly path?: string;
   /**
-   * Returns the client address to rate-limit by. Behind a proxy, read it from the proxy's header,
-   * or all users will share one limit.
+   * Returns the client address to rate-limit by. Behind a proxy, return the last entry of
+   * `X-Forwarded-For`, or all users will share one limit. If it finds none, the default is used,
+   * and `onError` reports that at most once a minute.
    *
    * @defaultValue the socket's remote address
    */
-  readonly address?: (request: IncomingMessage) => string;
+  readonly address?: (request: IncomingMessage) => string | undefined;
   /**
    * Shares rooms with every instance on the same broker and namespace. Pass `redisBackplane()`,
    * `natsBackplane()` or your own implementation.
