@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { createRoomServer, roomIdOf } from '@doyen/room/node';
@@ -8,7 +8,7 @@ import express, { type Express, type RequestHandler } from 'express';
 import pg from 'pg';
 import { BACKEND, definition, isTitle, USERS } from './definition.ts';
 import { addCard, createBoard, isServiceToken } from './server/backend.ts';
-import { DATA_DIR, DATABASE_URL, HOST, PORT } from './server/config.ts';
+import { DATA_DIR, DATABASE_URL, HOST, PORT, TRUST_PROXY } from './server/config.ts';
 import { listInFile, listInPostgres } from './server/list.ts';
 import { login, loginFromCookie } from './server/login.ts';
 
@@ -24,11 +24,16 @@ function openList() {
   return listInPostgres(pool);
 }
 
+/** Clients can forge all entries but the last. The backend bypasses the proxy, so it has none. */
+const address = ({ headers, socket }: IncomingMessage) =>
+  headers['x-forwarded-for']?.toString().split(',').at(-1) ?? socket.remoteAddress;
+
 const list = await openList();
 
 const rooms = createRoomServer({
   ...definition,
   ...(DATABASE_URL ? { database: createPool() } : { directory: path.join(DATA_DIR, 'rooms') }),
+  ...(TRUST_PROXY && { address }),
   async authorize({ cluster, headers, token }) {
     const board = cluster && (await list.find(cluster));
     if (!board) return false;
@@ -111,8 +116,9 @@ const roomsUrl = () => `ws://${host()}/rooms`;
 export async function listen(): Promise<string> {
   await once(server.listen(PORT, HOST), 'listening');
   rooms.attach(server);
-  for (const signal of ['SIGINT', 'SIGTERM'])
-    process.once(signal, () => rooms.close().then(() => process.exit()));
+  for (const signal of ['SIGINT', 'SIGTERM']) {
+    process.on(signal, () => rooms.close().then(() => process.exit()));
+  }
   return `http://${host()}/`;
 }
 

@@ -18,14 +18,15 @@ export const nginx = new ServerProgram({
 /**
  * Starts nginx on loopback. It writes only to a temporary folder, so any user can run it.
  *
- * @param {string} directives The content of its `server` block.
+ * @param {string} site A site's file, with one `server` block that lacks `listen`.
+ * @param {string} main The top-level directives.
  */
-export async function startNginx(directives) {
+export async function startNginx(site, main = 'events {}') {
   const folder = mkdtempSync(path.join(tmpdir(), 'doyen-nginx-'));
   const removeFolder = () => rmSync(folder, { recursive: true, force: true });
   try {
     const port = await freePort();
-    writeFileSync(path.join(folder, 'nginx.conf'), configOf(port, directives));
+    writeFileSync(path.join(folder, 'nginx.conf'), main + configOf(port, site));
     const { kill } = await nginx.start(['-p', folder, '-c', 'nginx.conf', '-e', 'stderr']);
     return { port, close: () => kill().then(removeFolder) };
   } catch (error) {
@@ -35,7 +36,7 @@ export async function startNginx(directives) {
 }
 
 /** Asks the system for a port, because nginx does not accept port 0. */
-async function freePort() {
+export async function freePort() {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
@@ -47,15 +48,14 @@ async function freePort() {
  * Configures a single process, because workers would outlive a master that is killed.
  *
  * @param {number} port
- * @param {string} directives
+ * @param {string} site
  */
-function configOf(port, directives) {
+function configOf(port, site) {
   return `
     daemon off;
     master_process off;
     pid nginx.pid;
     error_log stderr notice;
-    events {}
     http {
       access_log off;
       client_body_temp_path body;
@@ -63,9 +63,6 @@ function configOf(port, directives) {
       fastcgi_temp_path fastcgi;
       scgi_temp_path scgi;
       uwsgi_temp_path uwsgi;
-      server {
-        listen 127.0.0.1:${port};
-        ${directives}
-      }
+      ${site.replace('server {', `server { listen 127.0.0.1:${port};`)}
     }`;
 }

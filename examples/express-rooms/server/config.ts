@@ -6,6 +6,7 @@ const { env } = process;
 
 export const HOST = env['HOST'] ?? '127.0.0.1';
 export const PORT = Number(env['PORT'] ?? 3000);
+export const TRUST_PROXY = env['TRUST_PROXY'] === '1';
 export const DATABASE_URL = env['DATABASE_URL'];
 export const DATA_DIR = path.resolve(env['DATA_DIR'] ?? path.join(import.meta.dirname, '../.data'));
 /** Signs the cookies and the backend's token, so every instance needs the same one. */

@@ -6,7 +6,7 @@ import type { prepareProgram } from '../node/process.ts';
 import { prepare, untilResting, visitTapped, WITHIN_A_MINUTE } from '../server/rest.ts';
 import { type Lifetime, SOON, visitorsOf } from '../server/site.ts';
 
-const LOCATION = readSnippet('docs/guide/room-operations.md', 'proxy_pass');
+const SITE = readSnippet('docs/guide/room-operations.md', 'proxy_pass');
 
 export function instanceRestTests(platform: () => ReturnType<typeof prepareProgram>): void {
   async function startInstances(lifetime: Lifetime) {
@@ -42,7 +42,7 @@ export function instanceRestTests(platform: () => ReturnType<typeof prepareProgr
 
   const forwarding = prepare(async (lifetime) => {
     const { other, ann } = await startInstances(lifetime);
-    const proxy = await startNginx(LOCATION.replace(':8787', `:${other.port}`));
+    const proxy = await startNginx(SITE.replace(/:878[78]/g, `:${other.port}`));
     lifetime.onTestFinished(() => proxy.close());
     return { other, ann, bob: await visitTapped(visitorsOf(proxy.port, lifetime), 'bob') };
   });
