@@ -1,7 +1,5 @@
 import { createServer, Server } from 'node:http';
 import { type AddressInfo, connect, type Socket } from 'node:net';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { afterEach, expect, test, vi } from 'vitest';
 import { roomIdOf } from '../src/index.ts';
 import { createSignalingServer, type SignalingServerOptions } from '../src/node/server.ts';
@@ -74,39 +72,33 @@ test.each([
   expect(await open().closed).toBe(4429);
 });
 
-test('S10: a partial message retains no more memory than its own size', async () => {
-  const { url } = await listening({});
-  const before = heldBytes();
-  // One message byte, padded to a full read with frames that the server can discard.
-  const piece = Buffer.concat([frame(0x01, 1), ...Array(500).fill(frame(0x8a, 125))]);
-  const next = Buffer.concat([frame(0x00, 1), piece.subarray(7)]);
-  const raw = new RawSocket(`${url}/rooms/${roomIdOf('fragments')}`);
-  undo.push(() => raw.socket.terminate());
-  await raw.enter();
-  const tcp = Reflect.get(raw.socket, '_socket') as Socket;
-  for (let i = 0; i < 60; i += 1)
-    await new Promise((resolve) => tcp.write(i === 0 ? piece : next, resolve));
-  // Control frames are answered between fragments, so the pong confirms that all earlier data was
-  // read.
-  const answered = new Promise((resolve) => raw.socket.once('pong', resolve));
-  tcp.write(frame(0x89, 0));
-  await answered;
-  expect(heldBytes() - before).toBeLessThan(1024 * 1024);
+// Padding each byte of a message to a full read could also make the server retain all those reads.
+test.each([
+  ['pongs inside a message', [frame(0x01, 1), ...Array(500).fill(frame(0x8a, 125))]],
+  ['pings', Array(500).fill(frame(0x89, 0))],
+])('S10b: a flood of %s is cut off and logged, in every phase', async (_, frames) => {
+  const reasons: unknown[] = [];
+  const { url } = await listening({
+    authorize: ({ token }) => token !== 'slow' || new Promise<boolean>(() => undefined),
+    log: ({ type, reason }) => void (type === 'refused' && reasons.push(reason)),
+  });
+
+  for (const phase of ['new', 'authorizing', 'joined']) {
+    const raw = new RawSocket(`${url}/rooms/${roomIdOf('floods')}`);
+    undo.push(() => raw.socket.terminate());
+    await raw.waitFor('welcome');
+    if (phase === 'authorizing') raw.send({ type: 'hello', token: 'slow' });
+    if (phase === 'joined') await raw.enter({ token: 'quick' });
+
+    Reflect.get(raw.socket, '_socket').write(Buffer.concat(frames));
+    expect(await raw.closed).toBe(4429);
+  }
+  expect(reasons).toEqual(['flood', 'flood', 'flood']);
 });
 
 /** A masked frame of zeros, whose mask is zero too. */
 function frame(head: number, length: number): Buffer {
   return Buffer.concat([Buffer.from([head, 0x80 | length]), Buffer.alloc(4 + length)]);
-}
-
-function heldBytes(): number {
-  setFlagsFromString('--expose-gc');
-  const collect = runInNewContext('gc');
-  collect();
-  // V8 frees dead buffers on another thread, and waits for that only when the next collection
-  // begins.
-  collect();
-  return process.memoryUsage().arrayBuffers;
 }
 
 /** Attaches signaling to an HTTP server whose page is larger than a socket's buffers. */

@@ -15,6 +15,11 @@ export function noUpgradeError(request: IncomingMessage): Error {
   return Object.assign(new Error(message), { code: REFUSED_REQUEST });
 }
 
+export function floodError(address: string): Error {
+  const message = `Closed a socket from ${formatValue(address)}, which sent a flood of pings, pongs or empty frames. If that continues, block the address at your proxy.`;
+  return Object.assign(new Error(message), { code: REFUSED_REQUEST });
+}
+
 export function takenSocketError(path: string): Error {
   return new Error(
     `Another upgrade listener has answered or closed a room's socket. If your framework (such as Next.js) has a route under ${path}, or another createRoomServer() serves it, set the path option to one that nothing else uses. If you have a WebSocketServer of your own, create it with noServer: true, and leave other paths alone.`,

@@ -78,20 +78,34 @@ test("D46: a room's task does not wait behind a member who floods another room",
   expect(handled.indexOf('task')).toBeLessThan(5);
 });
 
-test('D7d: a flood of WebSocket pongs ends its connection, even before a ticket', async (context) => {
+test('D7e: a flood of WebSocket pongs ends its connection, even before a ticket', async (context) => {
   const site = await startServer(context);
   const { socket, code } = await site.intrude([]);
   socket.ping();
   await once(socket, 'pong');
   for (const _ of range(1000)) socket.pong();
-  expect(await code).toBe(1006);
+  expect(await code).toBe(4429);
+});
+
+test('D7e: floods on refused sockets are reported at a bounded rate', async (context) => {
+  const site = await startServer(context);
+  const ann = await site.visit('ann');
+  for (const _ of range(20)) {
+    const { socket, code } = await site.intrude([]);
+    Object(socket)._socket.write('828000000000'.repeat(10_000), 'hex');
+    expect(await code).toBe(4400);
+  }
+
+  await ann.actions.add('milk', { final: true });
+  expect(site.onError.mock.calls.join()).toMatch(/"127.0.0.1".*flood/);
+  expect(site.onError).toHaveBeenCalledOnce();
 });
 
 test('D7d: thousands of tiny messages in one read are not all queued', async (context) => {
   const site = await startServer(context);
   const { socket, code } = await knock(site, { token: 'eve', user: 'eve' });
-  // One write makes them arrive together. Each is an empty, masked text frame (RFC 6455).
-  Object(socket)._socket.write(Buffer.from('818000000000'.repeat(3000), 'hex'));
+  // One write makes them arrive together. Each is a masked text frame of one byte (RFC 6455).
+  Object(socket)._socket.write(Buffer.from('81810000000078'.repeat(3000), 'hex'));
   expect(await code).toBe(4429);
 });
 
