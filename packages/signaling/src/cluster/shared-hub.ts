@@ -109,13 +109,15 @@ export class SharedHub<C extends object> {
 
   message(socket: C, text: string, now: number): Effect<C>[] {
     const client = this.#clients.get(socket);
-    // Without an owner, either the client has not been welcomed yet or the next sweep will close
-    // it.
-    if (client?.owner === undefined) return [];
+    if (client === undefined) return [];
     if (client.owner === LOCAL) return this.#route(this.#hub.message(socket, text, now));
     // The owner also rate-limits, but by then a flood would already have gone through the broker.
     const rateMs = client.traffic.take(byteLength(text), now);
     if (client.traffic.isFlooded) return this.refuse(socket, { ...closing('flood'), now });
+    // Without an owner, either the client has not been welcomed yet or the next sweep will close
+    // it.
+    if (client.owner === undefined) return [];
+
     const retryMs = rateMs || (this.#instances.isBusy && isSheddable(text) ? UNSENT_RETRY_MS : 0);
     if (retryMs > 0) {
       const ref = refOf(parseClientMessage(text));

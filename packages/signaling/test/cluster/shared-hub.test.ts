@@ -89,6 +89,16 @@ test('S11: sheds signals when the broker is backed up, and notifies their sender
   }
 });
 
+test('S10: a flood is cut off while the room has no owner yet', () => {
+  const simulation = new Simulation(0);
+  const starting = simulation.add();
+  const person = simulation.enter(roomIdOf('flood'), starting);
+  expect(person.peer).toBeUndefined();
+
+  for (let i = 0; i < 2000 && person.socket; i += 1) starting.send(person, 0);
+  expect(person.closed).toEqual([4429]);
+});
+
 test("S29: a room's owner logs why another instance closed a socket", () => {
   const { simulation, home, owner, person } = apart();
   const { peer, socket } = person;
