@@ -5,10 +5,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { WebSocketServer } from 'ws';
 import { startPostgres } from '../test-support/brokers/postgres.mjs';
 import { measureTabs } from './idle.mjs';
-import { startProcess, startServer } from './node-room/process.mjs';
+import { startServer } from './node-room/process.mjs';
+import { close, measureRestart, open, RESTART_COLUMNS } from './quiet/restart.mjs';
 import { KEEPALIVE_MS, SETTLE_MS } from './quiet/times.mjs';
 import { row, spread, table } from './statistics.mjs';
-import { figure } from './tabs/figure.mjs';
 import { openSite } from './tabs/site.mjs';
 
 const CONTENDERS = { hocuspocus: 'Hocuspocus', doyen: 'Doyen' };
@@ -20,17 +20,6 @@ const FULL = {
   windowMs: 3 * KEEPALIVE_MS,
 };
 const SMOKE = { sizes: [3], costSizes: [3], tabCount: 1, settleMs: 0, windowMs: 200 };
-/** How long pages wait for their server before they continue without it. */
-const GRACE_MS = 6000;
-const RESTART_LIMIT_MS = 90_000;
-const RESTART_COLUMNS = [
-  'back within 6 s',
-  'went `provisional`',
-  's until back',
-  's until listening',
-  "server's CPU, s",
-  "pages' CPU, s",
-];
 const COST_COLUMNS = [
   '% of a core',
   'messages a minute from a page',
@@ -63,8 +52,9 @@ export async function run({ isSmoke }) {
 async function compareServers(DATABASE_URL, size, { costSizes, settleMs, windowMs }) {
   const setups = [];
   try {
-    for (const CONTENDER of Object.keys(CONTENDERS))
-      setups.push(await open({ CONTENDER, DATABASE_URL }, size));
+    for (const [CONTENDER, name] of Object.entries(CONTENDERS)) {
+      setups.push(await open(name, { CONTENDER, DATABASE_URL }, size));
+    }
     await sleep(settleMs);
     // The contenders share the window, so that changes in the machine's load affect both.
     const costs = costSizes.includes(size)
@@ -80,15 +70,6 @@ async function compareServers(DATABASE_URL, size, { costSizes, settleMs, windowM
   }
 }
 
-async function open(env, size) {
-  const server = await startServer(env);
-  const script = new URL('quiet/pages.mjs', import.meta.url);
-  const clients = await startProcess(script, { ...env, PORT: server.port, PAGES: size });
-  return { name: CONTENDERS[env.CONTENDER], env, size, server, clients };
-}
-
-const close = ({ server, clients }) => Promise.all([clients.end(), server.end()]);
-
 async function measureCosts({ name, size, server, clients }, windowMs) {
   await clients.ask('activity');
   const usedMs = await server.ask('cpu');
@@ -99,32 +80,6 @@ async function measureCosts({ name, size, server, clients }, windowMs) {
   const resident = await server.ask('rss');
   const megabytes = [await server.ask('memory'), resident].map((bytes) => bytes / 1e6);
   return [size, name, ...[percent, ...rates, ...megabytes].map((value) => spread([value], 1))];
-}
-
-async function measureRestart(setup) {
-  const { name, env, size, clients } = setup;
-  const usedMs = await clients.ask('cpu');
-  const stoppedAt = Date.now();
-  await setup.server.end('SIGTERM');
-  setup.server = await startServer({ ...env, PORT: setup.server.port });
-  const downMs = Date.now() - stoppedAt;
-  const isBack = ({ connectedAt }) => connectedAt > stoppedAt;
-  let pages;
-  do {
-    await sleep(500);
-    pages = await clients.ask('pages');
-  } while (!pages.every(isBack) && Date.now() < stoppedAt + RESTART_LIMIT_MS);
-  const times = pages.map((page) => (isBack(page) ? page.connectedAt - stoppedAt : Infinity));
-  const cpuMs = [await setup.server.ask('cpu'), (await clients.ask('cpu')) - usedMs];
-  const toSeconds = (ms) => ms / 1000;
-  return [
-    size,
-    name,
-    times.filter((ms) => ms <= GRACE_MS).length,
-    pages.filter(({ provisionalAt }) => provisionalAt > stoppedAt).length,
-    figure(times.map(toSeconds), RESTART_LIMIT_MS, 1),
-    ...[downMs, ...cpuMs].map((ms) => spread([toSeconds(ms)], 1)),
-  ];
 }
 
 async function compareTabs(DATABASE_URL, plan) {

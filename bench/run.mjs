@@ -18,6 +18,7 @@ const PARTS = [
   'server',
   'node-room',
   'quiet',
+  'deploys',
   'room-list',
   'stalls',
   'replicas',

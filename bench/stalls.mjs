@@ -3,11 +3,10 @@
 //
 // DOYEN_BASELINE is the path of another built checkout, whose results appear as a "before" column.
 // DOYEN_ROWS is a regular expression that selects lines by name.
-import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { root } from '../scripts/workspace.mjs';
 import { startPostgres } from '../test-support/brokers/postgres.mjs';
 import { startProcess } from './node-room/process.mjs';
+import { checkoutsToCompare } from './stalls/checkout.mjs';
 import { delayDatabase } from './stalls/distant-database.mjs';
 import { HONEST_USES } from './stalls/honest-uses.mjs';
 import { LOADS } from './stalls/loads.mjs';
@@ -21,10 +20,8 @@ const POLL_MS = 100;
 
 /** Prints the bystander's longest waits, and then the times of honest use. */
 export async function run({ isSmoke }) {
-  const { DOYEN_BASELINE, DOYEN_ROWS = '' } = process.env;
-  const checkouts = DOYEN_BASELINE
-    ? { before: path.resolve(DOYEN_BASELINE), now: root }
-    : { now: root };
+  const { DOYEN_ROWS = '' } = process.env;
+  const checkouts = checkoutsToCompare();
   const selection = new RegExp(DOYEN_ROWS, 'i');
   const postgres = await startPostgres();
 

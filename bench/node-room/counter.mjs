@@ -1,1 +1,9 @@
-export const COUNTER = { initial: { count: 0 }, actions: { add: (draft) => ++draft.count } };
+export const COUNTER = {
+  initial: { count: 0 },
+  actions: {
+    add: (draft) => ++draft.count,
+    setNotes(draft, notes) {
+      draft.notes = notes;
+    },
+  },
+};

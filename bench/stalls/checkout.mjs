@@ -9,3 +9,9 @@ const { resolve } = createRequire(path.join(process.env.CHECKOUT ?? root, 'bench
 export function importFromCheckout(name) {
   return import(pathToFileURL(resolve(name)).href);
 }
+
+/** Maps a label to each `CHECKOUT`. `DOYEN_BASELINE` is the path of another built checkout. */
+export function checkoutsToCompare() {
+  const { DOYEN_BASELINE } = process.env;
+  return DOYEN_BASELINE ? { before: path.resolve(DOYEN_BASELINE), now: root } : { now: root };
+}

@@ -1,0 +1,79 @@
+// What a deploy of `createRoomServer()` costs its pages, on PostgreSQL and over real sockets. The
+// call's wait is measured as in node-room.mjs, and the restart as in quiet.mjs.
+//
+// DOYEN_BASELINE is the path of another built checkout, whose servers and pages appear as "before".
+import { setTimeout as sleep } from 'node:timers/promises';
+import { startPostgres } from '../test-support/brokers/postgres.mjs';
+import { startProcess } from './node-room/process.mjs';
+import { close, measureRestart, open, RESTART_COLUMNS } from './quiet/restart.mjs';
+import { SETTLE_MS } from './quiet/times.mjs';
+import { checkoutsToCompare } from './stalls/checkout.mjs';
+import { row, spread, table } from './statistics.mjs';
+
+const FULL = { deploys: 3, outageMs: 8000, sizes: [300, 600, 1500], settleMs: SETTLE_MS };
+const SMALL = { deploys: 1, sizes: [60] };
+const SMOKE = { deploys: 1, outageMs: 0, sizes: [3], settleMs: 0 };
+
+/** Prints what happens to one room, and then how soon many quiet pages are back. */
+export async function run({ isSmoke, isSmall }) {
+  const plan = isSmoke ? SMOKE : { ...FULL, ...(isSmall && SMALL) };
+  const postgres = await startPostgres();
+
+  /** Returns each checkout's name and environment, with an empty database. */
+  async function createSites() {
+    const sites = [];
+    for (const [name, CHECKOUT] of Object.entries(checkoutsToCompare())) {
+      const DATABASE_URL = await postgres.createDatabase();
+      sites.push({ name, env: { CONTENDER: 'doyen', CHECKOUT, DATABASE_URL } });
+    }
+    return sites;
+  }
+
+  try {
+    await compareRooms(await createSites(), plan);
+    console.log();
+    table(['pages', 'code', ...RESTART_COLUMNS], []);
+    for (const size of plan.sizes) await compareRestarts(await createSites(), size, plan);
+  } finally {
+    await postgres.close();
+  }
+}
+
+async function compareRooms(sites, { deploys, outageMs }) {
+  const script = new URL('deploys/room.mjs', import.meta.url);
+  const start = ({ env }) => startProcess(script, { ...env, OUTAGE_MS: outageMs });
+  const rooms = await Promise.all(sites.map(start));
+  try {
+    table(['A room of three', ...sites.map(({ name }) => name)], []);
+
+    // The checkouts take turns, so that changes in the machine's load affect both.
+    const waits = rooms.map(() => []);
+    for (let count = 0; count < deploys; count += 1) {
+      for (const [index, room] of rooms.entries()) waits[index].push(await room.ask('wait'));
+    }
+    row(["a call's longest wait in an overlapping deploy, s", ...waits.map((s) => spread(s, 2))]);
+
+    const downloads = await Promise.all(rooms.map((room) => room.ask('download')));
+    row([
+      `idle pages' download after an outage of ${outageMs / 1000} s, in a room of 270 kB, kB`,
+      ...downloads.map((bytes) => spread([bytes / 1000])),
+    ]);
+  } finally {
+    await Promise.all(rooms.map((room) => room.end()));
+  }
+}
+
+async function compareRestarts(sites, size, { settleMs }) {
+  const setups = await Promise.all(sites.map(({ name, env }) => open(name, env, size)));
+  try {
+    await sleep(settleMs);
+
+    // The newer code goes first, so that the other checkout's idle pages can only count against it.
+    for (const setup of setups.toReversed()) {
+      row(await measureRestart(setup));
+      await close(setup);
+    }
+  } finally {
+    await Promise.all(setups.map(close));
+  }
+}
