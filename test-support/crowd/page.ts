@@ -1,6 +1,6 @@
 import type { Journal } from '../../packages/core/src/base/journal.ts';
 import type { Lifecycle } from '../../packages/core/src/base/link.ts';
-import type { Host } from '../../packages/core/src/platform/host.ts';
+import type { Platform } from '../../packages/core/src/platform/platform.ts';
 import type { MemoryJournals } from '../../packages/core/src/store/memory-journal.ts';
 import type { Scheduler } from '../../packages/core/src/testing/simulator/scheduler.ts';
 
@@ -15,7 +15,7 @@ export interface Phone {
 }
 
 /** A page on a phone. Its tasks queue up for one thread, and each takes time. */
-export class Page implements Host {
+export class Page implements Platform {
   readonly phone: Phone;
   readonly device: string;
   readonly random: () => number;

@@ -5,7 +5,7 @@ import type { ServerSocket } from '@doyen/core/websocket';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { joinRoom } from '../src/join-room.ts';
 import { wrapStore } from '../src/server/ownership.ts';
-import { RoomHost } from '../src/server/room-host.ts';
+import { RoomSupervisor } from '../src/server/room-supervisor.ts';
 import type { AnyOptions } from '../src/server/types.ts';
 import { roomAt } from '../src/transport/room-protocol.ts';
 
@@ -35,14 +35,14 @@ async function openRoom() {
   const onChange = ({ value }: { value: { count: number } }) =>
     sleep(delays.onChangeMs).then(() => reported.push(value.count));
   const options = { ...counter, authorize: () => true, onChange } as unknown as AnyOptions;
-  let host: RoomHost | undefined;
-  let owner: RoomHost | undefined;
+  let supervisor: RoomSupervisor | undefined;
+  let owner: RoomSupervisor | undefined;
   let disconnect: (() => void) | undefined;
 
   class PageSocket extends EventTarget {
     readyState = 1;
     bufferedAmount = 0;
-    readonly #host = host;
+    readonly #supervisor = supervisor;
     readonly #far: ServerSocket = {
       send: (message) => this.#emit('message', { data: copyOf(message) }),
       close: (code) => this.#emit('close', { code }),
@@ -51,14 +51,14 @@ async function openRoom() {
     constructor(url: string) {
       super();
       const arrival = { headers: new Headers(), host: 'app.example', address: '192.0.2.1' };
-      host?.accept(this.#far, roomAt(url) as string, arrival);
-      disconnect = () => this.#host?.onClose(this.#far);
-      this.#emit(host ? 'open' : 'error', {});
+      supervisor?.accept(this.#far, roomAt(url) as string, arrival);
+      disconnect = () => this.#supervisor?.onClose(this.#far);
+      this.#emit(supervisor ? 'open' : 'error', {});
     }
 
     send(message: unknown): void {
       const data = copyOf(message);
-      setTimeout(() => this.#host?.onMessage(this.#far, data), ONE_WAY_MS);
+      setTimeout(() => this.#supervisor?.onMessage(this.#far, data), ONE_WAY_MS);
     }
 
     close(): void {
@@ -71,24 +71,27 @@ async function openRoom() {
   }
 
   /** Starts the room's next owner. The storage of every earlier one hangs from now on. */
-  function start(): RoomHost {
+  function start(): RoomSupervisor {
     const fenced = wrapStore(store, (operation) =>
       owner === started ? operation() : new Promise(() => undefined),
     );
-    const started: RoomHost = new RoomHost(options, async () => ({ ...ownership, store: fenced }));
+    const started: RoomSupervisor = new RoomSupervisor(options, async () => ({
+      ...ownership,
+      store: fenced,
+    }));
     owner = started;
     routeTo(started);
     return started;
   }
 
-  function routeTo(next: RoomHost): void {
-    host = next;
+  function routeTo(next: RoomSupervisor): void {
+    supervisor = next;
     disconnect?.();
   }
 
   async function close(): Promise<void> {
-    const closing = host?.close();
-    host = undefined;
+    const closing = supervisor?.close();
+    supervisor = undefined;
     await closing;
   }
 

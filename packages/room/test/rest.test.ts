@@ -4,7 +4,7 @@ import { memoryStore } from '@doyen/core/store';
 import type { ServerSocket } from '@doyen/core/websocket';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { joinRoom } from '../src/join-room.ts';
-import { RoomHost } from '../src/server/room-host.ts';
+import { RoomSupervisor } from '../src/server/room-supervisor.ts';
 import type { AnyOptions } from '../src/server/types.ts';
 import { roomAt } from '../src/transport/room-protocol.ts';
 
@@ -30,7 +30,7 @@ async function idlePage(options = {}) {
   const nothing = async () => undefined;
   const ownership = { store: memoryStore(), verify: nothing, erase: nothing, release: nothing };
   const authorize = () => new Promise((resolve) => setTimeout(resolve, AUTHORIZE_MS, true));
-  const host = new RoomHost(
+  const supervisor = new RoomSupervisor(
     { ...counter, authorize } as unknown as AnyOptions,
     async () => ownership,
   );
@@ -58,7 +58,7 @@ async function idlePage(options = {}) {
       const arrival = { headers: new Headers(), host: 'app.example', address: '192.0.2.1' };
       // TCP and TLS take a round trip each, before the upgrade is sent.
       this.#travel(5, () => {
-        host.accept(this.#far, roomAt(url) as string, arrival);
+        supervisor.accept(this.#far, roomAt(url) as string, arrival);
         this.#emit('open', {});
       });
     }
@@ -66,12 +66,12 @@ async function idlePage(options = {}) {
     send(message: unknown): void {
       network.sentCount += 1;
       const data = copyOf(message);
-      this.#travel(1, () => host.onMessage(this.#far, data));
+      this.#travel(1, () => supervisor.onMessage(this.#far, data));
     }
 
     close(code: number): void {
       this.readyState = 3;
-      this.#travel(1, () => host.onClose(this.#far, code));
+      this.#travel(1, () => supervisor.onClose(this.#far, code));
     }
 
     #emit(type: string, fields: object): void {

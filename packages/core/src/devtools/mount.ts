@@ -62,24 +62,24 @@ export function mountDevtools(options: DevtoolsOptions = {}): () => void {
   };
   refresh();
   panel.addEventListener('toggle', refresh);
-  const host = isolate(
+  const shadowHost = isolate(
     element('section', { 'aria-label': TITLE, class: target ? 'inline' : 'floating' }, panel),
   );
-  (target ?? document.body ?? document.documentElement).append(host);
+  (target ?? document.body ?? document.documentElement).append(shadowHost);
   // Polling adds no cost to calls, and a `fault` listener would silence the node's warnings.
   const timer = setInterval(refresh, REFRESH_MS);
   return () => {
     clearInterval(timer);
     panel.removeEventListener('toggle', refresh);
     for (const view of views.values()) view.remove();
-    host.remove();
+    shadowHost.remove();
   };
 }
 
 /** Wraps content in a shadow root. A constructed style sheet works under a strict `style-src`. */
 function isolate(content: Element): Element {
-  const host = document.createElement('doyen-devtools');
-  const shadow = host.attachShadow({ mode: 'open' });
+  const shadowHost = document.createElement('doyen-devtools');
+  const shadow = shadowHost.attachShadow({ mode: 'open' });
   shadow.append(content);
   // jsdom does not support them.
   if (shadow.adoptedStyleSheets) {
@@ -87,7 +87,7 @@ function isolate(content: Element): Element {
     sheet.replaceSync(STYLE);
     shadow.adoptedStyleSheets = [sheet];
   }
-  return host;
+  return shadowHost;
 }
 
 const TITLE = 'Doyen devtools';

@@ -21,7 +21,7 @@ export function checkPreferVisible(given: PreferVisible | undefined, operation =
 export function preferVisible(engine: Engine, { afterMs }: PreferVisible): Feature {
   let observations = new Map<string, Observation>();
   const update = (): Observation[] => {
-    const now = engine.host.now();
+    const now = engine.platform.now();
     observations = new Map(
       engine.members.map((member) => [member.instance, observe(member, observations, now)]),
     );
@@ -38,7 +38,7 @@ export function preferVisible(engine: Engine, { afterMs }: PreferVisible): Featu
         .filter(({ member }) => member.visibility === 'visible')
         .sort((a, b) => a.since - b.since);
       const dueAt = ({ since }: Observation) => Math.max(own.since, since) + afterMs;
-      const now = engine.host.now();
+      const now = engine.platform.now();
       const waiting = visible.find((each) => dueAt(each) > now);
       return {
         reason: 'hidden',

@@ -3,7 +3,7 @@ import type { Engine } from './engine.ts';
 import { RestartBackoff } from './restart-backoff.ts';
 
 export interface RetryOptions {
-  readonly host: Pick<Engine['host'], 'alarm' | 'random' | 'wallNow'>;
+  readonly platform: Pick<Engine['platform'], 'alarm' | 'random' | 'wallNow'>;
   /** Ends the retries. An attempt in progress still runs to its end. */
   readonly signal: AbortSignal;
   /** Called for the first failure only, or an outage would report a fault every few seconds. */
@@ -18,7 +18,7 @@ export interface RetryOptions {
  */
 export async function retry<T>(
   attempt: () => Promise<T>,
-  { host, signal, onOutage, isFinal }: RetryOptions,
+  { platform, signal, onOutage, isFinal }: RetryOptions,
 ): Promise<T> {
   const backoff = new RestartBackoff();
   for (let failures = 0; ; failures++) {
@@ -29,6 +29,6 @@ export async function retry<T>(
       if (isFinal?.(error)) throw error;
       if (failures === 0) onOutage(error);
     }
-    await sleep(host, backoff.nextDelayMs(host.random()), signal);
+    await sleep(platform, backoff.nextDelayMs(platform.random()), signal);
   }
 }

@@ -5,7 +5,7 @@ import { TabsEngine } from '../../src/engines/tabs/engine.ts';
 import { JobPlacement } from '../../src/node/job-placement.ts';
 import { Lead } from '../../src/node/lead.ts';
 import { Leadership } from '../../src/node/leadership.ts';
-import { SimHost } from '../../src/testing/simulator/sim-host.ts';
+import { SimPlatform } from '../../src/testing/simulator/sim-platform.ts';
 import type { Mode } from './schedule.ts';
 
 /** Removes one rule. The schedules must then report `problem`. */
@@ -42,8 +42,12 @@ export const MUTANTS: readonly Mutant[] = [
     seed: 13,
     problem: STOPPED,
     apply() {
-      const { alarm } = SimHost.prototype;
-      vi.spyOn(SimHost.prototype, 'alarm').mockImplementation(function (this: SimHost, fire, ms) {
+      const { alarm } = SimPlatform.prototype;
+      vi.spyOn(SimPlatform.prototype, 'alarm').mockImplementation(function (
+        this: SimPlatform,
+        fire,
+        ms,
+      ) {
         // The deadline for opening fences is the only alarm that `within()` sets.
         return String(fire).includes('TIMED_OUT') ? () => undefined : alarm.call(this, fire, ms);
       });
@@ -122,7 +126,7 @@ export const MUTANTS: readonly Mutant[] = [
       const { leadAbove } = TabsEngine.prototype;
       const spy = vi.spyOn(TabsEngine.prototype, 'leadAbove');
       spy.mockImplementation(function (this: TabsEngine, epoch) {
-        if (this.host.now() < this.createdAt + 100) leadAbove.call(this, epoch);
+        if (this.platform.now() < this.createdAt + 100) leadAbove.call(this, epoch);
       });
     },
   },

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { scriptedEngine } from '../node/scripted-engine.ts';
 import { member } from '../node/scripted-machine.ts';
-import { settle } from '../node/virtual-host.ts';
+import { settle } from '../node/virtual-platform.ts';
 
 it('E8: term signals abort before any event of the same drain is dispatched', async () => {
   const { input, leadership, log, engine } = scriptedEngine();
@@ -83,31 +83,31 @@ it('a throwing transport drops the message, raises one fault and stays in use', 
 });
 
 it('the deadline uses one timer, even when postponed', async () => {
-  const { host, input, script } = scriptedEngine();
+  const { platform, input, script } = scriptedEngine();
   input((s) => {
     s.deadline = 100;
   });
   input((s) => {
     s.deadline = 300;
   });
-  expect(host.timerCount).toBe(1);
-  await host.pass(299);
+  expect(platform.timerCount).toBe(1);
+  await platform.pass(299);
   expect(script.inputs).toEqual([]);
   script.reactions['advance'] = () => {
     script.deadline = 1000;
   };
-  await host.pass(1);
+  await platform.pass(1);
   expect(script.inputs).toEqual([['advance', 300]]);
   input((s) => {
     s.deadline = 400;
   });
-  expect(host.timerCount).toBe(1);
-  await host.pass(100);
+  expect(platform.timerCount).toBe(1);
+  await platform.pass(100);
   expect(script.inputs).toHaveLength(2);
 });
 
 it('W4: the engine stops after pagehide', async () => {
-  const { engine, host, input, log, script } = scriptedEngine();
+  const { engine, platform, input, log, script } = scriptedEngine();
   input((s) => {
     s.deadline = 100;
   });
@@ -115,10 +115,10 @@ it('W4: the engine stops after pagehide', async () => {
     script.state = 'left';
     script.emit({ type: 'statechange', state: 'left', previous: 'joined' });
   };
-  host.report('pagehide');
+  platform.report('pagehide');
   input((s) => s.send('late'));
-  await host.pass(1000);
-  expect([log, host.timerCount]).toEqual([['event closing', 'event statechange'], 0]);
+  await platform.pass(1000);
+  expect([log, platform.timerCount]).toEqual([['event closing', 'event statechange'], 0]);
   expect(script.inputs).toEqual([['lifecycle', 'pagehide']]);
   expect(engine.state).toBe('left');
 });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { EngineEvent } from '../../src/node/engine.ts';
 import { scriptedEngine } from './scripted-engine.ts';
 import { member } from './scripted-machine.ts';
-import { settle } from './virtual-host.ts';
+import { settle } from './virtual-platform.ts';
 
 function message(channel: string, data: Uint8Array): EngineEvent & { type: 'message' } {
   return { type: 'message', channel, from: member('other'), data, epoch: 0 };

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { DoyenError } from '../../src/base/error.ts';
 import type { Term } from '../../src/index.ts';
 import { scriptedEngine } from './scripted-engine.ts';
-import { settle } from './virtual-host.ts';
+import { settle } from './virtual-platform.ts';
 
 /** Work that runs until its term ends and logs its start and end. */
 function untilAborted(log: string[]): (term: Term) => Promise<void> {
@@ -76,7 +76,7 @@ describe('lead()', () => {
   });
 
   it("waits for the previous term's work and reports an overrun", async () => {
-    const { host, input, leadership } = scriptedEngine();
+    const { platform, input, leadership } = scriptedEngine();
     const log: string[] = [];
     leadership.addEventListener('overrun', ({ epoch }) => log.push(`overrun ${epoch}`));
     const finish: (() => void)[] = [];
@@ -87,9 +87,9 @@ describe('lead()', () => {
     input((script) => script.startTerm(1));
     input((script) => script.endTerm('stalled'));
     input((script) => script.startTerm(2));
-    await host.pass(4999);
+    await platform.pass(4999);
     expect(log).toEqual(['begin 1']);
-    await host.pass(1);
+    await platform.pass(1);
     expect(log).toEqual(['begin 1', 'overrun 1']);
     finish[0]?.();
     await settle();
@@ -259,14 +259,14 @@ describe('resign() and transfer()', () => {
   });
 
   it('E13: resign() waits no longer than drainMs', async () => {
-    const { host, input, leadership, script } = scriptedEngine();
+    const { platform, input, leadership, script } = scriptedEngine();
     void leadership.lead(() => new Promise(() => undefined), { drainMs: 100 });
     input((s) => s.startTerm(1));
     script.reactions['resign'] = () => script.endTerm('resigned');
     void leadership.resign();
-    await host.pass(99);
+    await platform.pass(99);
     expect(script.inputs).toEqual([]);
-    await host.pass(1);
+    await platform.pass(1);
     expect(script.inputs).toEqual([['resign']]);
   });
 
@@ -317,7 +317,7 @@ describe('resign() and transfer()', () => {
   });
 
   it('E13: work can await its own resign(), which resolves after 500 ms', async () => {
-    const { host, input, leadership, script } = scriptedEngine();
+    const { platform, input, leadership, script } = scriptedEngine();
     script.reactions['resign'] = () => script.endTerm('resigned');
     let isOver = false;
     void leadership.lead(async () => {
@@ -325,14 +325,14 @@ describe('resign() and transfer()', () => {
       isOver = true;
     });
     input((s) => s.startTerm(1));
-    await host.pass(499);
+    await platform.pass(499);
     expect([isOver, script.inputs]).toEqual([false, []]);
-    await host.pass(1);
+    await platform.pass(1);
     expect([isOver, script.inputs]).toEqual([true, [['resign']]]);
   });
 
   it('E13: work can await its own transfer() and restarts if it later fails', async () => {
-    const { host, input, leadership, script } = scriptedEngine();
+    const { platform, input, leadership, script } = scriptedEngine();
     const log: string[] = [];
     void leadership.lead(async () => {
       log.push('begin');
@@ -341,7 +341,7 @@ describe('resign() and transfer()', () => {
       log.push('end');
     });
     input((s) => s.startTerm(1));
-    await host.pass(500);
+    await platform.pass(500);
     expect([log, script.inputs]).toEqual([['begin', 'end'], [['transfer', 'other']]]);
     expect(leadership.isSelf).toBe(false);
     input((s) => s.emit({ type: 'transferdone', ok: false }));
@@ -350,20 +350,20 @@ describe('resign() and transfer()', () => {
   });
 
   it('E13: work interrupted by a transfer can still resign later', async () => {
-    const { host, input, leadership, script } = scriptedEngine();
+    const { platform, input, leadership, script } = scriptedEngine();
     script.reactions['resign'] = () => script.endTerm('resigned');
     let runs = 0;
     void leadership.lead(async () => {
       runs += 1;
       if (runs > 1) return;
-      await new Promise<void>((resolve) => host.timer(resolve, 800));
+      await new Promise<void>((resolve) => platform.timer(resolve, 800));
       await leadership.resign();
     });
     input((s) => s.startTerm(1));
     void leadership.transfer('other');
-    await host.pass(800);
+    await platform.pass(800);
     expect(script.inputs).toEqual([]);
-    await host.pass(500);
+    await platform.pass(500);
     expect(script.inputs).toEqual([['transfer', 'other']]);
     input((s) => s.emit({ type: 'transferdone', ok: false }));
     await settle();
@@ -451,7 +451,7 @@ describe('a term', () => {
     const term = await openTerm(scene);
     const failed = term.confirm().catch((error: unknown) => error);
     await null;
-    await scene.host.pass(3000);
+    await scene.platform.pass(3000);
     scene.input(() => undefined);
     expect(code(await failed)).toBe('leadership-lost');
     const ended = term.confirm().catch((error: unknown) => error);
@@ -467,7 +467,7 @@ describe('a term', () => {
     const endings: string[] = [];
     for (let round = 0; round < 65; round++) {
       term.confirm().catch((error: unknown) => endings.push(`${round}: ${code(error)}`));
-      await scene.host.pass(1);
+      await scene.platform.pass(1);
     }
     expect(endings).toEqual(['64: leadership-lost']);
   });
@@ -489,7 +489,7 @@ describe('a term', () => {
   });
 
   it('Q7: work waits for an unconfirmed term, and starts with the input that confirms it', async () => {
-    const { host, input, leadership, script } = scriptedEngine();
+    const { platform, input, leadership, script } = scriptedEngine();
     let rounds = 0;
     script.reactions['requestConfirmation'] = () => {
       rounds += 1;
@@ -502,7 +502,7 @@ describe('a term', () => {
     });
     await settle();
     expect(rounds).toBe(1);
-    await host.pass(1000);
+    await platform.pass(1000);
     expect([rounds, log]).toEqual([1, []]);
     input((s) => {
       s.isLeading = true;

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { systemHost } from '../../src/platform/system-host.ts';
+import { systemPlatform } from '../../src/platform/system-platform.ts';
 
 // Node has no DOM, so two event targets stand in for the document and the window.
 const page = Object.assign(new EventTarget(), { visibilityState: 'visible' });
@@ -21,7 +21,7 @@ afterEach(() => {
 
 function watched(): string[] {
   const seen: string[] = [];
-  systemHost().watchLifecycle((kind) => seen.push(kind), controller.signal);
+  systemPlatform().watchLifecycle((kind) => seen.push(kind), controller.signal);
   return seen;
 }
 

@@ -3,10 +3,10 @@ import { createNode } from '../../src/engines/mesh/join.ts';
 import type { MeshNode } from '../../src/engines/mesh/mesh-node.ts';
 import type { JoinOptions } from '../../src/engines/mesh/options.ts';
 import { resolveOptions } from '../../src/engines/mesh/options.ts';
-import type { Host } from '../../src/platform/host.ts';
+import type { Platform } from '../../src/platform/platform.ts';
 import { type FaultyTransport, faults } from '../../src/testing/faults.ts';
 import { MemoryNetwork, memory } from '../../src/transport/memory.ts';
-import { VirtualHost } from './virtual-host.ts';
+import { VirtualPlatform } from './virtual-platform.ts';
 
 /** A node with controls for injecting faults. */
 export interface TestNode {
@@ -18,20 +18,20 @@ export interface TestNode {
 
 /** Real nodes on one memory network and one virtual clock. */
 export class MemoryCluster {
-  readonly host = new VirtualHost();
+  readonly platform = new VirtualPlatform();
   readonly #network = new MemoryNetwork();
 
   add(id: string, options: Partial<JoinOptions> = {}): TestNode {
     const transport = faults(memory({ network: this.#network }));
-    const { host } = this;
-    const page = new VirtualHost();
-    const surroundings: Host = {
-      now: () => host.now(),
-      wallNow: () => host.wallNow(),
-      random: () => host.random(),
-      timer: (callback, delayMs) => host.timer(callback, delayMs),
-      alarm: (callback, delayMs) => host.alarm(callback, delayMs),
-      nextTask: (callback) => host.nextTask(callback),
+    const { platform } = this;
+    const page = new VirtualPlatform();
+    const surroundings: Platform = {
+      now: () => platform.now(),
+      wallNow: () => platform.wallNow(),
+      random: () => platform.random(),
+      timer: (callback, delayMs) => platform.timer(callback, delayMs),
+      alarm: (callback, delayMs) => platform.alarm(callback, delayMs),
+      nextTask: (callback) => platform.nextTask(callback),
       watchLifecycle: (listener, signal) => page.watchLifecycle(listener, signal),
     };
     const resolved = resolveOptions({ cluster: 'test', id, transport, ...options });
@@ -40,7 +40,7 @@ export class MemoryCluster {
   }
 
   pass(ms: number): Promise<void> {
-    return this.host.pass(ms);
+    return this.platform.pass(ms);
   }
 
   /** Starts nodes one second apart, oldest first, and waits for them to connect. */

@@ -6,7 +6,7 @@ import { DoyenError } from '../../src/base/error.ts';
 import { highestId } from '../../src/engines/mesh/machine/election/strategy.ts';
 import type { Transport } from '../../src/transport/transport.ts';
 import { MemoryCluster } from './memory-cluster.ts';
-import { settle } from './virtual-host.ts';
+import { settle } from './virtual-platform.ts';
 
 function codeOf(promise: Promise<unknown>): Promise<unknown> {
   return promise.then(
@@ -135,7 +135,7 @@ describe('a node', () => {
     expect(await codeOf(node.leadership.waitForLeader())).toBe('left');
     await node.leadership.resign();
     expect([states, node.state, node.leadership.isSelf]).toEqual([['left'], 'left', false]);
-    expect(cluster.host.timerCount).toBe(0);
+    expect(cluster.platform.timerCount).toBe(0);
   });
 
   it('M7: lead() rejects as soon as the state is left', async () => {
@@ -207,7 +207,7 @@ describe('a node', () => {
       close: async () => undefined,
     };
     expect(() => cluster.add('a', { transport })).toThrow('no such thing here');
-    expect(cluster.host.timerCount).toBe(0);
+    expect(cluster.platform.timerCount).toBe(0);
   });
 
   it('E12: reports an election mismatch and waits', async () => {
@@ -238,7 +238,7 @@ describe('the page lifecycle', () => {
     expect([a.node.state, a.node.leadership.isSelf]).toEqual(['left', false]);
     await cluster.pass(10);
     expect([b.node.leadership.current?.id, b.node.leadership.epoch]).toEqual(['b', epoch + 1]);
-    expect(cluster.host.timerCount).toBe(1);
+    expect(cluster.platform.timerCount).toBe(1);
   });
 
   it('B2, E8: freeze hands over leadership, and the node resumes as a follower', async () => {
@@ -344,7 +344,7 @@ describe('leadership', () => {
     const cluster = new MemoryCluster();
     const [a] = await cluster.of('a', 'b');
     expect(a?.node.leadership.isSelf).toBe(true);
-    cluster.host.stall(3000);
+    cluster.platform.stall(3000);
     expect(a?.node.leadership.isSelf).toBe(false);
   });
 

@@ -6,11 +6,11 @@ import { Leadership } from '../../src/node/leadership.ts';
 import { Tenure } from '../../src/node/tenure.ts';
 import type { SendResult, Transport, TransportHandler } from '../../src/transport/transport.ts';
 import { ScriptedMachine } from './scripted-machine.ts';
-import { VirtualHost } from './virtual-host.ts';
+import { VirtualPlatform } from './virtual-platform.ts';
 
 /** A mesh engine and its public handles, backed by a scripted state machine. */
 export interface ScriptedEngine {
-  readonly host: VirtualHost;
+  readonly platform: VirtualPlatform;
   readonly script: ScriptedMachine;
   readonly engine: MeshEngine;
   readonly handler: TransportHandler;
@@ -27,7 +27,7 @@ export interface ScriptedEngine {
 }
 
 export function scriptedEngine(): ScriptedEngine {
-  const host = new VirtualHost();
+  const platform = new VirtualPlatform();
   const script = new ScriptedMachine();
   const log: string[] = [];
   const result: { sendResult: SendResult; onSend: () => void } = {
@@ -47,7 +47,7 @@ export function scriptedEngine(): ScriptedEngine {
     close: async () => undefined,
   };
   const options = { ...resolveOptions({ cluster: 'c', transport }), id: 'me', instance: 'me-1' };
-  const engine = new MeshEngine(options, host, script.machine);
+  const engine = new MeshEngine(options, platform, script.machine);
   const channels = new Channels(engine);
   const fault = (code: string) => log.push(`fault ${code}`);
   const tenure = new Tenure(engine);
@@ -56,7 +56,7 @@ export function scriptedEngine(): ScriptedEngine {
     channels,
     tenure,
     fault,
-    features: new Features(host, fault),
+    features: new Features(platform, fault),
     origin: { cluster: 'c', holder: 'me-1' },
     reviewHandover: () => undefined,
   });
@@ -72,7 +72,7 @@ export function scriptedEngine(): ScriptedEngine {
     handler.discovery(0);
   };
   return Object.assign(result, {
-    host,
+    platform,
     script,
     engine,
     handler,

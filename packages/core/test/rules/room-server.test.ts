@@ -25,9 +25,9 @@ async function openRoom(size: number, leader: string, { tabs = 1, isQuiet = fals
   const use = ({ engine }: SimNode): void => {
     const repeat = (): void => {
       engine.keepAlive();
-      engine.host.timer(repeat, 9000);
+      engine.platform.timer(repeat, 9000);
     };
-    engine.host.timer(repeat, 9000);
+    engine.platform.timer(repeat, 9000);
   };
   const started = (node: SimNode) => (isQuiet ? linkSiblingsLocally(node, deviceOf) : use(node));
   const sim = cluster({ nodes: [leader], latencyMs: [45, 55], started });

@@ -36,7 +36,7 @@ export function simulateFeed(options: Partial<SimulateOptions> = {}) {
     let cursor = context.previous as number;
     const read = (): void => {
       if (signal.aborted) return;
-      node.engine.host.alarm(read, 5);
+      node.engine.platform.alarm(read, 5);
       while (cursor < server.sent) {
         emit(++cursor);
         publish(cursor);

@@ -30,31 +30,33 @@ export function simulateTopics(feed: ReturnType<typeof simulateFeed>, random: ()
   let isHealthy = false;
   let deliveryCount = 0;
 
-  feed.onContext.mockImplementation(({ id, engine: { host } }, { onTopic, signal: connection }) => {
-    const topics = new Set<string>();
-    joined.set(id, topics);
-    onTopic(async ({ topic, emit, fail, signal }) => {
-      if (topics.has(topic)) report(`${id} joined ${topic} twice`);
-      let isJoining = true;
-      topics.add(topic);
-      signal.onabort = () => {
-        if (isJoining && !connection.aborted) report(`${id} left ${topic} while joining it`);
-        topics.delete(topic);
-      };
-      await pause(host, pick([0, 50, 400]));
-      let cursor = server.sent;
-      const read = (): void => {
-        if (signal.aborted) return;
-        host.alarm(read, 5);
-        while (cursor < server.sent) emit({ topic, number: ++cursor });
-        if (!isJoining && !isHealthy && random() < 0.0005) fail(new Error('Kicked'));
-      };
-      read();
-      await pause(host, pick([0, 50]));
-      isJoining = false;
-      if (!isHealthy && random() < 0.1) throw new Error('Refused');
-    });
-  });
+  feed.onContext.mockImplementation(
+    ({ id, engine: { platform } }, { onTopic, signal: connection }) => {
+      const topics = new Set<string>();
+      joined.set(id, topics);
+      onTopic(async ({ topic, emit, fail, signal }) => {
+        if (topics.has(topic)) report(`${id} joined ${topic} twice`);
+        let isJoining = true;
+        topics.add(topic);
+        signal.onabort = () => {
+          if (isJoining && !connection.aborted) report(`${id} left ${topic} while joining it`);
+          topics.delete(topic);
+        };
+        await pause(platform, pick([0, 50, 400]));
+        let cursor = server.sent;
+        const read = (): void => {
+          if (signal.aborted) return;
+          platform.alarm(read, 5);
+          while (cursor < server.sent) emit({ topic, number: ++cursor });
+          if (!isJoining && !isHealthy && random() < 0.0005) fail(new Error('Kicked'));
+        };
+        read();
+        await pause(platform, pick([0, 50]));
+        isJoining = false;
+        if (!isHealthy && random() < 0.1) throw new Error('Refused');
+      });
+    },
+  );
 
   function listen(id: string, topic: string): void {
     const controller = new AbortController();

@@ -62,7 +62,7 @@ describe('a bandwidth limit', () => {
     const { harness, bandwidth, stations, send, sizes } = network();
     bandwidth.limit(800);
     send('a', 'b', 1_000_000);
-    if (how === 'crashes') stations.a.host.stop();
+    if (how === 'crashes') stations.a.platform.stop();
     else if (how === 'closes') void stations.a.transport.close();
     else harness.network.reconnect('a', 'b');
     harness.run(20_000);

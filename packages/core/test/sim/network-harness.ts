@@ -1,13 +1,13 @@
 import { Recorder } from '../../src/testing/contracts/recorder.ts';
 import { Scheduler } from '../../src/testing/simulator/scheduler.ts';
 import { SimClock } from '../../src/testing/simulator/sim-clock.ts';
-import { SimHost } from '../../src/testing/simulator/sim-host.ts';
 import { SimNetwork, type SimTransport } from '../../src/testing/simulator/sim-network.ts';
+import { SimPlatform } from '../../src/testing/simulator/sim-platform.ts';
 import { seededRandom } from '../../src/testing/simulator/sim-random.ts';
 
 /** A bare simulated transport and its recorded events. */
 export interface Station {
-  readonly host: SimHost;
+  readonly platform: SimPlatform;
   readonly transport: SimTransport;
   readonly recorder: Recorder;
   /** Returns the first byte of each received message. */
@@ -30,15 +30,21 @@ export class NetworkHarness {
     },
   });
 
-  host(startAt = this.scheduler.now): SimHost {
+  platform(startAt = this.scheduler.now): SimPlatform {
     const clock = new SimClock(this.scheduler, startAt, 0);
     const random = seededRandom(1, 2);
-    return new SimHost({ scheduler: this.scheduler, clock, random, startAt, ran: () => undefined });
+    return new SimPlatform({
+      scheduler: this.scheduler,
+      clock,
+      random,
+      startAt,
+      ran: () => undefined,
+    });
   }
 
   station(id: string, { startAt }: { readonly startAt?: number } = {}): Station {
-    const host = this.host(startAt);
-    const transport = this.network.transport(id, host);
+    const platform = this.platform(startAt);
+    const transport = this.network.transport(id, platform);
     const recorder = new Recorder();
     const { signal } = new AbortController();
     transport.start(recorder, {
@@ -48,7 +54,7 @@ export class NetworkHarness {
       signal,
     });
     return {
-      host,
+      platform,
       transport,
       recorder,
       received: () => recorder.of('message').map(({ bytes }) => bytes[0] as number),

@@ -119,11 +119,11 @@ describe('SimNetwork', () => {
     const harness = new NetworkHarness();
     const a = harness.station('a');
     harness.run(50);
-    a.host.pause();
+    a.platform.pause();
     const b = harness.station('b');
     harness.run(500);
     expect(b.recorder.links).toEqual([]);
-    a.host.resume(() => undefined);
+    a.platform.resume(() => undefined);
     harness.network.redial();
     harness.run(50);
     expect([a, b].map(({ recorder }) => recorder.links.length)).toEqual([1, 1]);
@@ -144,7 +144,7 @@ describe('SimNetwork', () => {
 
   it("M1: opens a restarted node's new link before closing the old one", () => {
     const { harness, a, b } = pair();
-    a.host.stop();
+    a.platform.stop();
     a.transport.crash();
     harness.run(100);
     expect(b.recorder.of('linkDown')).toEqual([]);
@@ -157,7 +157,7 @@ describe('SimNetwork', () => {
 
   it('reports proof of death to every linked node', () => {
     const { harness, a, b } = pair();
-    a.host.stop();
+    a.platform.stop();
     a.transport.crash();
     a.transport.hintOthers('gone');
     expect(b.recorder.of('hint').map(({ kind }) => kind)).toEqual(['gone']);

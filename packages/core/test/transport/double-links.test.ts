@@ -6,7 +6,7 @@ import { Wire } from './wire.ts';
 /** Creates two incompatible nodes connected by two links. */
 async function twoLinks(ids: readonly [string, string], other: Partial<JoinOptions> = {}) {
   const cluster = new MemoryCluster();
-  const wires = [1, 2].map((cost) => new Wire(cluster.host, { cost, delayMs: 40 }));
+  const wires = [1, 2].map((cost) => new Wire(cluster.platform, { cost, delayMs: 40 }));
   const endsOf = (at: 0 | 1) => combine(...wires.map(({ ends }) => ends[at]));
   const nodes: readonly DoyenNode[] = [
     cluster.add(ids[0], { transport: endsOf(0) }).node,

@@ -30,8 +30,8 @@ let heard: number[];
 
 beforeEach(() => {
   cluster = new MemoryCluster();
-  direct = new Wire(cluster.host, { cost: 1, delayMs: 40 });
-  server = new Wire(cluster.host, { cost: 2, delayMs: 60 });
+  direct = new Wire(cluster.platform, { cost: 1, delayMs: 40 });
+  server = new Wire(cluster.platform, { cost: 2, delayMs: 60 });
   sentCount = 0;
   heard = [];
 });
@@ -52,7 +52,12 @@ function say(sizeBytes = 4): void {
 
 /** Sends a message every 20 ms for `ms`. */
 async function talk(ms: number): Promise<void> {
-  for (const end = cluster.host.now() + ms; cluster.host.now() < end; await cluster.pass(20)) say();
+  for (
+    const end = cluster.platform.now() + ms;
+    cluster.platform.now() < end;
+    await cluster.pass(20)
+  )
+    say();
 }
 
 /** Returns the links that carry Ada's messages. */
@@ -126,7 +131,7 @@ describe('combine, with two links between two members', () => {
   it('M14: messages are not redelivered after a restart or a long stall', async () => {
     for (const wire of [direct, server]) ENDINGS['falls silent']?.(wire);
     say();
-    cluster.host.stall(30_000);
+    cluster.platform.stall(30_000);
     direct.up();
     await cluster.pass(5000);
     expect(heard).toEqual([]);
@@ -168,7 +173,7 @@ describe('combine, with two links between two members', () => {
 
 describe('combine, with a third member as a relay', () => {
   beforeEach(async () => {
-    const other = new Wire(cluster.host, { cost: 2, delayMs: 60 });
+    const other = new Wire(cluster.platform, { cost: 2, delayMs: 60 });
     ada = cluster.add('ada', { transport: combine(direct.ends[0], server.ends[0]) }).node;
     bob = cluster.add('bob', { transport: combine(direct.ends[1], other.ends[0]) }).node;
     cluster.add('edge', { transport: combine(server.ends[1], other.ends[1]) });

@@ -40,7 +40,7 @@ async function openTabs(count: number, { hasSignaling = true } = {}) {
     send(to, bytes) {
       if (['ping', 'beat'].includes(decode(bytes).type)) pings.push({ from: id, to });
       if (!silent.has(id) && !silent.has(to))
-        cluster.host.timer(() => ends.get(to)?.handler.message(id, bytes), 1);
+        cluster.platform.timer(() => ends.get(to)?.handler.message(id, bytes), 1);
       return 'sent';
     },
     close: async () => undefined,

@@ -5,7 +5,7 @@ import type {
   Transport,
   TransportHandler,
 } from '../../src/transport/transport.ts';
-import type { VirtualHost } from '../node/virtual-host.ts';
+import type { VirtualPlatform } from '../node/virtual-platform.ts';
 
 /** Index of one of the two ends of a wire. */
 type Side = 0 | 1;
@@ -26,16 +26,16 @@ interface Connection {
  */
 export class Wire {
   readonly ends: readonly [WireEnd, WireEnd];
-  readonly #host: VirtualHost;
+  readonly #platform: VirtualPlatform;
   readonly #delayMs: number;
   #connection: Connection | null = null;
   #count = 0;
 
   constructor(
-    host: VirtualHost,
+    platform: VirtualPlatform,
     { cost, delayMs }: { readonly cost: number; readonly delayMs: number },
   ) {
-    this.#host = host;
+    this.#platform = platform;
     this.#delayMs = delayMs;
     const end = (side: Side) =>
       new WireEnd(cost, (peer, bytes, lane) => this.#carry(side, peer, bytes, lane));
@@ -68,13 +68,13 @@ export class Wire {
   #carry(side: Side, peer: string, bytes: Uint8Array, lane: Lane): SendResult {
     const connection = this.#connection;
     if (connection?.key !== peer) return 'dropped';
-    const now = this.#host.now();
+    const now = this.#platform.now();
     let leavesAt = now;
     if (lane === 'data') {
       leavesAt = Math.max(now, connection.freeAt[side]) + bytes.length / BYTES_PER_MS;
       connection.freeAt[side] = leavesAt;
     }
-    this.#host.timer(
+    this.#platform.timer(
       () => {
         if (connection.isOpen[side]) this.ends[1 - side]?.handler?.message(peer, bytes);
       },

@@ -194,7 +194,7 @@ class NodePresence extends EventTarget implements Feature {
     const { rate } = this.#senderOf(from.instance);
     // An honest burst, as after a pause of this page, loses nothing: what is not acknowledged is
     // sent again.
-    if (isBounce(data) || !rate.take(this.#node.engine.host.now(), 1000)) return;
+    if (isBounce(data) || !rate.take(this.#node.engine.platform.now(), 1000)) return;
     const message = this.#decode(from, data);
     if (message?.type === 'ack') publisher.onAcknowledged(from, message.request);
     if (message?.type === 'withdraw') publisher.withdraw(from.instance);
@@ -258,23 +258,23 @@ class NodePresence extends EventTarget implements Feature {
   /** Subscribers usually render, and a busy room delivers several messages per frame. */
   #refreshSoon(): void {
     if (this.#isRefreshScheduled) return;
-    const { host } = this.#node.engine;
-    const delayMs = this.#refreshedAt + FRAME_MS - host.now();
+    const { platform } = this.#node.engine;
+    const delayMs = this.#refreshedAt + FRAME_MS - platform.now();
     if (delayMs <= 0) return this.#refresh();
     this.#isRefreshScheduled = true;
-    host.timer(() => {
+    platform.timer(() => {
       this.#isRefreshScheduled = false;
       this.#refresh();
     }, Math.ceil(delayMs));
   }
 
   #refresh(): void {
-    const { host, members, state } = this.#node.engine;
+    const { platform, members, state } = this.#node.engine;
     const pages = hasEnded(state) ? [] : members.filter(isOtherPage);
     const others = pages.flatMap((page) => this.#entryOf(page) ?? []);
     if (equalFlat(others, this.others)) return;
     this.others = Object.freeze(others);
-    this.#refreshedAt = host.now();
+    this.#refreshedAt = platform.now();
     this.dispatchEvent(new Event('change'));
   }
 }

@@ -54,7 +54,7 @@ export class Publisher {
     const askedAt = this.#recipients.get(instance)?.onAcknowledged(requestId);
     if (askedAt === undefined) return;
     if (askedAt > this.#newestReply.askedAt)
-      this.#newestReply = { askedAt, rttMs: this.#engine.host.now() - askedAt };
+      this.#newestReply = { askedAt, rttMs: this.#engine.platform.now() - askedAt };
     this.schedule();
   }
 
@@ -73,18 +73,18 @@ export class Publisher {
 
   /** Runs a tick at `dueAt`, or as soon after that as the last tick allows. */
   schedule(dueAt = -Infinity): void {
-    const { host, state } = this.#engine;
+    const { platform, state } = this.#engine;
     if (hasEnded(state)) return this.#timer?.cancel();
     if (this.#isTickQueued || (!this.#own && this.#passedOn.size === 0)) return;
     const at = Math.max(dueAt, this.#tickedAt + TICK_MS);
-    const delayMs = at - host.now();
+    const delayMs = at - platform.now();
     // An overdue timer is not waited for, or a host in a hidden tab would pass values on once a
     // second.
     if (delayMs > 0 && at >= (this.#timer?.at ?? Infinity)) return;
     this.#timer?.cancel();
     this.#isTickQueued = delayMs <= 0;
-    if (this.#isTickQueued) host.nextTask(() => this.#tick());
-    else this.#timer = { at, cancel: host.timer(() => this.#tick(), Math.ceil(delayMs)) };
+    if (this.#isTickQueued) platform.nextTask(() => this.#tick());
+    else this.#timer = { at, cancel: platform.timer(() => this.#tick(), Math.ceil(delayMs)) };
   }
 
   /** The server, or else the host. If neither can pass values on, the first member that can. */
@@ -99,11 +99,11 @@ export class Publisher {
   }
 
   #tick(): void {
-    const { host, members, state } = this.#engine;
+    const { platform, members, state } = this.#engine;
     this.#isTickQueued = false;
     this.#timer = undefined;
     if (hasEnded(state)) return;
-    const now = host.now();
+    const now = platform.now();
     this.#tickedAt = now;
     // With less credit than two ticks, a round that asks for acknowledgments would skip some pages.
     this.#spentUntil = Math.max(this.#spentUntil, now - 2 * TICK_MS);

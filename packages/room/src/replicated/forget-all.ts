@@ -1,4 +1,4 @@
-import { DoyenError, systemHost } from '@doyen/core/internal';
+import { DoyenError, systemPlatform } from '@doyen/core/internal';
 import { browserJournals, findStoredCopies } from './runtime/copies/browser.ts';
 import { CopiesIndex } from './runtime/copies/journal-index.ts';
 
@@ -22,7 +22,7 @@ import { CopiesIndex } from './runtime/copies/journal-index.ts';
  */
 export async function forgetAll(): Promise<void> {
   if (!('indexedDB' in globalThis)) return;
-  const clock = systemHost();
+  const clock = systemPlatform();
   try {
     const deletions = [...(await findStoredCopies(clock))].map(([prefix, keys]) => {
       const device = { open: browserJournals(prefix), clock };

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { storeFence } from '@doyen/core/fence';
-import { systemHost } from '@doyen/core/internal';
+import { systemPlatform } from '@doyen/core/internal';
 import {
   type DurableObjectStorage,
   durableObjectStore,
@@ -36,7 +36,7 @@ async function restoreDurableObject() {
 }
 
 // By the real date, the saved copies would have expired.
-const clock = { ...systemHost(), wallNow: () => Date.parse('2026-01-02') };
+const clock = { ...systemPlatform(), wallNow: () => Date.parse('2026-01-02') };
 const onDamage = (cause: unknown) => expect.unreachable(String(cause));
 
 describe.each([

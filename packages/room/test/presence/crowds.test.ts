@@ -20,10 +20,10 @@ it.each([
     const crowd = new Crowd(options, (node) => {
       const room = replicated(node, 'room', [0], { actions: { add: (list) => list.push(0) } });
       const presence = openPresence(node, { x: 0 }, Promise.resolve(node.id));
-      const { host } = node.engine;
+      const { platform } = node.engine;
       const move = () => {
-        presence.update({ x: isMoving ? host.now() : -1 });
-        if (isMoving) host.timer(move, 40);
+        presence.update({ x: isMoving ? platform.now() : -1 });
+        if (isMoving) platform.timer(move, 40);
       };
       move();
       node.addEventListener('membersuspect', ({ member }) => problems.push(member.id));

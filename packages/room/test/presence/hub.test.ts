@@ -180,8 +180,8 @@ describe('with a server', () => {
   it('P2: a visitor that never opens presence does not keep the server ticking', async () => {
     const { sim, wire, move } = await room(2, { hasServer: true, absent: ['n2'] });
     await sim.run(10_000);
-    const { host } = sim.node(SERVER_ID).engine;
-    const timer = vi.spyOn(host, 'timer');
+    const { platform } = sim.node(SERVER_ID).engine;
+    const timer = vi.spyOn(platform, 'timer');
     await move([], 16_000, 16_000);
     expect(wire.sent.filter((route) => route.endsWith('>n2'))).toHaveLength(2);
     expect(timer.mock.calls.length).toBeLessThan(16 * 10);

@@ -239,10 +239,10 @@ test('the value keeps its identity across reads and failovers', async () => {
 
 test('R4: slow actions are spread over steps, in which callers take turns', async () => {
   const sim = simulateMode('devices');
-  const { host } = sim.node('n1').engine;
-  const now = host.now.bind(host);
+  const { platform } = sim.node('n1').engine;
+  const now = platform.now.bind(platform);
   let busyMs = 0;
-  host.now = () => now() + busyMs;
+  platform.now = () => now() + busyMs;
   const app = await openApp(sim, [] as string[], {
     work(list, _: undefined, call: ActionContext) {
       busyMs += 20;

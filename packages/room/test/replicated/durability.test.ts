@@ -1,4 +1,4 @@
-import { systemHost } from '@doyen/core/internal';
+import { systemPlatform } from '@doyen/core/internal';
 import type { Simulation } from '@doyen/core/testing';
 import { describe, expect, test, vi } from 'vitest';
 import { MemoryJournals } from '../../../core/src/store/memory-journal.ts';
@@ -84,7 +84,7 @@ test('at most 32 requests wait for a journal', async () => {
   const storage = new JournalStorage({
     open: () => new MemoryJournals().open('key'),
     createVoter: () => 'voter',
-    clock: systemHost(),
+    clock: systemPlatform(),
     onStored,
     onInvalid: vi.fn(),
     onFailure: vi.fn(),

@@ -51,7 +51,7 @@ function browser(seed = 1) {
           const real = journal(key);
           return { ...real, ...override?.(real, key) };
         },
-        clock: logout.featureHost.engine.host,
+        clock: logout.featureHost.engine.platform,
       };
       return new CopiesIndex(device, () => undefined).forgetAll([]);
     },
@@ -161,13 +161,13 @@ test('R26b: works when the copies have filled the storage', async () => {
 test('R26b: deletes 500 rooms from storage that takes 50 ms for each in turn', async () => {
   const { sim, fill, forget, store, stored } = browser();
   await fill(500);
-  const { host } = sim.node('logout').engine;
+  const { platform } = sim.node('logout').engine;
   let queue = Promise.resolve();
   let indexWrites = 0;
   const slow = (real: Journal, key: string) => ({
     append(entry: string) {
       if (key === 'copies') indexWrites += 1;
-      queue = queue.then(() => new Promise((resolve) => host.timer(resolve, 50)));
+      queue = queue.then(() => new Promise((resolve) => platform.timer(resolve, 50)));
       return queue.then(() => real.append(entry));
     },
   });

@@ -110,7 +110,7 @@ it.each(['read', 'append'] as const)(
     const sim = simulateMode('quorum');
     for (const id of sim.ids)
       wrapJournals(sim, id, method, async (operation) => {
-        await new Promise<void>((resolve) => sim.node(id).engine.host.timer(resolve, 7000));
+        await new Promise<void>((resolve) => sim.node(id).engine.platform.timer(resolve, 7000));
         return operation();
       });
     for (const id of sim.ids) listOn(sim, id);
@@ -122,7 +122,7 @@ it.each(['read', 'append'] as const)(
 
 it('R20c: the limit doubles up to 60 s, and returns to 5 s after a quiet minute', async () => {
   const sim = simulateMode('devices', { nodes: 1 });
-  const deadline = new JournalDeadline(sim.node('n1').engine.host);
+  const deadline = new JournalDeadline(sim.node('n1').engine.platform);
   for (const seconds of [5, 10, 20, 40, 60, 60]) {
     const hung = deadline.watch(new Promise(() => undefined));
     await expect(drive(sim, hung, 61_000)).rejects.toThrow(`within ${seconds} s`);

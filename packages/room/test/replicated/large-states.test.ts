@@ -1,4 +1,4 @@
-import { SERVER_ID, systemHost } from '@doyen/core/internal';
+import { SERVER_ID, systemPlatform } from '@doyen/core/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { MemoryJournals } from '../../../core/src/store/memory-journal.ts';
 import { EMPTY_CALLER_TABLE } from '../../src/replicated/protocol/callers.ts';
@@ -30,10 +30,10 @@ test('R39: a large room keeps few journal entries, and its server replays each i
 
   const server = open(SERVER_ID);
   const meter = meterJson();
-  const { host } = server.node.engine;
-  const nextTask = host.nextTask.bind(host);
+  const { platform } = server.node.engine;
+  const nextTask = platform.nextTask.bind(platform);
   const progress = new Set<number>();
-  host.nextTask = (task) => {
+  platform.nextTask = (task) => {
     progress.add(meter.parsed);
     nextTask(task);
   };
@@ -52,7 +52,7 @@ async function readCopy(saved: object, patches: object[]) {
   ];
   for (const entry of entries) await disk.open('key').append(JSON.stringify(entry));
   const onDamage = vi.fn();
-  const device = { open: (key: string) => disk.open(key), clock: systemHost() };
+  const device = { open: (key: string) => disk.open(key), clock: systemPlatform() };
   const journal = new CopiesJournal(device, 'key', onDamage);
   await journal.read();
   return { saved: Object(journal.copies.get('page')?.saved), onDamage };

@@ -51,7 +51,8 @@ export function namedRoom(options: NamedRoomOptions = {}) {
       requireLogins(node, (page) => (page === 'guest' ? undefined : userOf(page)));
     const disk = (hasCopy && disks[user]) || new MemoryJournals();
     disks[user] = disk;
-    const delay = () => new Promise<void>((end) => node.engine.host.timer(end, diskMs[user] ?? 1));
+    const delay = () =>
+      new Promise<void>((end) => node.engine.platform.timer(end, diskMs[user] ?? 1));
     const journal = (key: string) => disk.open(key, (_, operation) => delay().then(operation));
     Object.defineProperty(node.engine, 'topology', { value: { ...node.engine.topology, journal } });
     const state = replicated(node, 'list', [] as string[], {

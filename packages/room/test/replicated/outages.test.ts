@@ -1,6 +1,6 @@
 import { type SimulateOptions, type Simulation, simulate } from '@doyen/core/testing';
 import { describe, expect, it } from 'vitest';
-import type { SimHost } from '../../../core/src/testing/simulator/sim-host.ts';
+import type { SimPlatform } from '../../../core/src/testing/simulator/sim-platform.ts';
 import { drive, listOn } from './room.ts';
 import { leaderOf, MiB, range } from './story.ts';
 import { Wiretap } from './wiretap.ts';
@@ -171,7 +171,7 @@ describe('a device does not fork early', () => {
     sim.net.partition([['b1']]);
     await expectOneWinner(sim, ['a1', 'b1'], async () => {
       await sim.run(3000);
-      (sim.node('b1').engine.host as SimHost).lifecycle('online');
+      (sim.node('b1').engine.platform as SimPlatform).lifecycle('online');
       await sim.run(5000);
       sim.net.heal();
     });

@@ -52,7 +52,7 @@ async function timeOf(sim: Simulation, act: () => Promise<unknown>): Promise<num
 describe('a quiet room', () => {
   it('M26: runs no timers but those of the keepalive, in pages, siblings and the server', async () => {
     const { sim, statuses, bob } = await restedRoom({ morePages: ['ada/2', 'ada/3'] });
-    const timers = sim.ids.map((id) => vi.spyOn(sim.node(id).engine.host, 'timer'));
+    const timers = sim.ids.map((id) => vi.spyOn(sim.node(id).engine.platform, 'timer'));
     await sim.run(600_000);
     // For each of its 30 keepalives, a page sets three timers, and the server sets one.
     expect(Math.max(...timers.map(({ mock }) => mock.calls.length))).toBeLessThanOrEqual(5 * 30);

@@ -140,10 +140,10 @@ describe('what a visitor asks for', () => {
     const pages = range(20).map((at) => open(`new${at}`));
     const tap = new Wiretap(sim);
     const meter = meterJson();
-    const { host } = server.node.engine;
-    const nextTask = host.nextTask.bind(host);
+    const { platform } = server.node.engine;
+    const nextTask = platform.nextTask.bind(platform);
     let mostPerTask = 0;
-    host.nextTask = (task) =>
+    platform.nextTask = (task) =>
       nextTask(() => {
         const before = meter.written;
         task();

@@ -31,7 +31,8 @@ function cinema({ hasSignaling = false } = {}) {
     const node = sim.node(id);
     const disk = disks[id] ?? new MemoryJournals();
     disks[id] = disk;
-    const delay = () => new Promise<void>((end) => node.engine.host.timer(end, diskMs[id] ?? 1));
+    const delay = () =>
+      new Promise<void>((end) => node.engine.platform.timer(end, diskMs[id] ?? 1));
     const journal = (key: string) => disk.open(key, (_, operation) => delay().then(operation));
     Object.defineProperty(node.engine, 'topology', { value: { ...node.engine.topology, journal } });
     const state = replicated(node, 'list', {} as Seats, {

@@ -33,7 +33,7 @@ describe.each(MODES)('%s', (mode) => {
     const sim = simulateMode(mode);
     const app = await openApp(sim, {}, { now: (_, __, call: ActionContext) => call.now });
     const before = await drive(sim, app('n2').actions.now());
-    expect(before).toBeCloseTo(sim.node('n1').engine.host.wallNow(), -3);
+    expect(before).toBeCloseTo(sim.node('n1').engine.platform.wallNow(), -3);
     for (const id of sim.ids) sim.clock(id, { jumpMs: -HOUR });
     sim.leave('n1');
     expect(await drive(sim, app('n2').actions.now())).toBeGreaterThanOrEqual(before);

@@ -2,7 +2,7 @@ import { SERVER_ID } from '@doyen/core/internal';
 import { type Simulation, simulate } from '@doyen/core/testing';
 import { describe, expect, it } from 'vitest';
 import { MemoryJournals } from '../../../core/src/store/memory-journal.ts';
-import type { SimHost } from '../../../core/src/testing/simulator/sim-host.ts';
+import type { SimPlatform } from '../../../core/src/testing/simulator/sim-platform.ts';
 import { type ActionContext, replicated } from '../../src/replicated/index.ts';
 import { drive } from './room.ts';
 import { codesOf, MiB, range } from './story.ts';
@@ -52,7 +52,7 @@ async function office(hasServer: boolean, hasStore = false) {
     const node = sim.ids.includes(id) ? sim.restart(id) : sim.add(id, { device });
     const disk = disks[device] ?? new MemoryJournals();
     disks[device] = disk;
-    const delay = () => new Promise<void>((end) => node.engine.host.timer(end, 1));
+    const delay = () => new Promise<void>((end) => node.engine.platform.timer(end, 1));
     const journal = (key: string) => {
       const handle = disk.open(key, (_, operation) => delay().then(operation));
       const append = handle.append.bind(handle);
@@ -146,7 +146,7 @@ describe.each([
   describe.each(['pagehide', 'freeze'] as const)('in the last task before %s', (event) => {
     const end = (sim: Simulation, id: string) => {
       const node = sim.node(id);
-      (node.engine.host as SimHost).lifecycle(event);
+      (node.engine.platform as SimPlatform).lifecycle(event);
       // The node has already left, but the simulator's checks expect every departure to go through
       // leave().
       if (event === 'pagehide') void node.leave();

@@ -8,7 +8,7 @@ interface PendingRemoval {
   heartbeats: number;
 }
 
-interface RemovalsHost {
+interface RemovalsOwner {
   /** The ids of all instances that may hold members, including this one. */
   instances(): string[];
   /** Why that list may be incomplete, if it may. */
@@ -18,13 +18,13 @@ interface RemovalsHost {
 
 /** Repeats each removal until every instance has acknowledged it, or it times out (S28). */
 export class Removals {
-  readonly #host: RemovalsHost;
+  readonly #owner: RemovalsOwner;
   readonly #pending = new Map<number, PendingRemoval>();
   #lastRequest = 0;
   #isClosed = false;
 
-  constructor(host: RemovalsHost) {
-    this.#host = host;
+  constructor(owner: RemovalsOwner) {
+    this.#owner = owner;
   }
 
   request(who: Selector): Promise<void> {
@@ -38,7 +38,7 @@ export class Removals {
         reject,
         heartbeats: 0,
       });
-      this.#host.send('all', this.#lastRequest, who);
+      this.#owner.send('all', this.#lastRequest, who);
     });
   }
 
@@ -54,7 +54,7 @@ export class Removals {
       removal.heartbeats += 1;
       if (this.#settle(request, removal)) continue;
       for (const instance of this.#unconfirmed(removal))
-        this.#host.send(instance, request, removal.who);
+        this.#owner.send(instance, request, removal.who);
     }
   }
 
@@ -65,13 +65,13 @@ export class Removals {
   }
 
   #unconfirmed({ confirmedBy }: PendingRemoval): string[] {
-    return this.#host.instances().filter((instance) => !confirmedBy.has(instance));
+    return this.#owner.instances().filter((instance) => !confirmedBy.has(instance));
   }
 
   /** Settles the removal if its outcome is known, and returns whether it did. */
   #settle(request: number, removal: PendingRemoval): boolean {
     const { length } = this.#unconfirmed(removal);
-    const problem = this.#host.problem();
+    const problem = this.#owner.problem();
     if (length === 0 && problem === undefined) removal.resolve();
     else if (removal.heartbeats > MAX_REMOVAL_HEARTBEATS) {
       const reason = problem ?? `${length} of the instances did not confirm it`;

@@ -22,13 +22,13 @@ export function createConfirm(driver: Driver): () => Promise<boolean> {
 
 /** Resolves no later than the end of the term. */
 async function requestConfirmation(driver: Driver): Promise<boolean> {
-  const { host, machine } = driver;
+  const { platform, machine } = driver;
   const { election, epoch } = machine;
-  const since = host.now();
+  const since = platform.now();
   driver.input(() => election.requestConfirmation());
   // A term that is in doubt, or between two leases, may still be confirmed.
-  while (election.isInTerm && machine.epoch === epoch && host.now() < since + CONFIRM_MS) {
-    if (machine.validUntil(host.now()) > 0 && election.isConfirmed(since)) return true;
+  while (election.isInTerm && machine.epoch === epoch && platform.now() < since + CONFIRM_MS) {
+    if (machine.validUntil(platform.now()) > 0 && election.isConfirmed(since)) return true;
     await driver.nextInput;
   }
   return false;

@@ -55,7 +55,7 @@ export function quorum<Evidence = unknown>(options: QuorumOptions<Evidence>): Qu
     name: `quorum/${rankBy.name}`,
     voters,
     rankBy,
-    elect: (host) => new QuorumElection(host, settings),
+    elect: (view) => new QuorumElection(view, settings),
     votersOf: (driver) => new QuorumVoters(driver),
   } satisfies Quorum);
 }

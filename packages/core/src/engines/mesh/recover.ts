@@ -10,10 +10,10 @@ import { VoterStorage } from './voter-storage.ts';
  */
 export function recover(options: NamedOptions, engine: MeshEngine): void {
   const { cluster, id, election, minEpoch, store } = options;
-  const { driver, host, lifetime } = engine;
+  const { driver, platform, lifetime } = engine;
   if (minEpoch) {
     void awaitMinEpoch(minEpoch, {
-      host,
+      platform,
       lifetime,
       fault: (code, message, cause) => driver.fault(code, message, cause),
       leadAbove: (epoch) => {

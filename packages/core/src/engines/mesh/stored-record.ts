@@ -80,7 +80,7 @@ export class StoredRecord {
    */
   async close(writes: Promise<void>): Promise<void> {
     this.#closing.abort();
-    await within(MAX_LAST_WRITE_MS, writes, { clock: this.#driver.host });
+    await within(MAX_LAST_WRITE_MS, writes, { clock: this.#driver.platform });
     this.#closed.abort();
   }
 
@@ -119,7 +119,7 @@ export class StoredRecord {
 
   #retry<T>(attempt: () => Promise<T>, onOutage: () => void): Promise<T> {
     return retry(attempt, {
-      host: this.#driver.host,
+      platform: this.#driver.platform,
       signal: this.#closing.signal,
       isFinal: (error) => codeOf(error) === 'storage-corrupt',
       onOutage: (error) => {
@@ -132,7 +132,10 @@ export class StoredRecord {
 
   async #awaitStore<T>(operation: () => Promise<T>, signal: AbortSignal): Promise<T> {
     signal.throwIfAborted();
-    const result = await within(MAX_STORE_MS, operation(), { clock: this.#driver.host, signal });
+    const result = await within(MAX_STORE_MS, operation(), {
+      clock: this.#driver.platform,
+      signal,
+    });
     if (result !== TIMED_OUT) return result;
     throw new DoyenError('storage-failed', `The store timed out after ${MAX_STORE_MS} ms.`);
   }

@@ -5,14 +5,14 @@ import type { Voters } from './voters.ts';
 
 export function topologyOf(
   { election, store, detection }: ResolvedOptions,
-  { machine, host }: Driver,
+  { machine, platform }: Driver,
   voters: Voters,
   scope: () => string,
 ): Topology {
   if ('elect' in election) {
     return {
       kind: 'quorum',
-      device: host.device,
+      device: platform.device,
       store,
       voterIds: () => voters.config?.voters.map(({ id }) => id) ?? [],
       afterRemoval: (wait) => {
@@ -22,14 +22,14 @@ export function topologyOf(
   }
   return {
     kind: 'devices',
-    device: host.device,
+    device: platform.device,
     hasStore: store !== undefined,
-    journal: store?.journal?.bind(store) ?? host.deviceJournal,
+    journal: store?.journal?.bind(store) ?? platform.deviceJournal,
     scope,
     isLost: (instance) => machine.isLost(instance),
     heartbeatIntervalMs: detection.heartbeatIntervalMs,
-    uptime: () => machine.uptime(host.now()),
-    heardAt: (instance) => machine.heardAt(instance, host.now()),
+    uptime: () => machine.uptime(platform.now()),
+    heardAt: (instance) => machine.heardAt(instance, platform.now()),
     onlineAt: () => machine.onlineAt,
     isUnanswered: (instance) => machine.isUnanswered(instance),
     isTrusted: (instance) => machine.isTrusted(instance),

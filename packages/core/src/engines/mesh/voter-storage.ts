@@ -18,7 +18,7 @@ export class VoterStorage {
     this.#record = record;
     // Draw the id now: after this task, a simulation without jitter returns constant random
     // numbers.
-    this.#freshId = uid(driver.host);
+    this.#freshId = uid(driver.platform);
     driver.store = (effect) => {
       this.#writes = record.use(() => this.#write(effect));
     };

@@ -1,6 +1,6 @@
 import type { DoyenNode } from '../../node/node.ts';
 import { randomKey } from '../../platform/random-key.ts';
-import { systemHost } from '../../platform/system-host.ts';
+import { systemPlatform } from '../../platform/system-platform.ts';
 import { broadcastChannel } from '../../transport/broadcast/transport.ts';
 import { createNode } from '../mesh/join.ts';
 import { DEFAULTS, resolveOptions } from '../mesh/options.ts';
@@ -41,6 +41,6 @@ export function joinWithoutLocks(options: JoinTabsOptions): DoyenNode {
     transport: broadcastChannel(),
     store,
   });
-  const node = createNode(resolved, systemHost(), { kind: 'tabs', device: undefined });
+  const node = createNode(resolved, systemPlatform(), { kind: 'tabs', device: undefined });
   return node;
 }

@@ -4,14 +4,14 @@ import type { Engine } from '../../node/engine.ts';
 /** Waits for other members, with a deadline that moves as they answer, fail or leave. */
 export class Wait {
   readonly #done = withResolvers<void>();
-  readonly #clock: Engine['host'];
+  readonly #clock: Engine['platform'];
   readonly #timeoutMs: () => number;
   readonly #startedAt: number;
   #isDone = false;
   #cancelTimer: (() => void) | undefined;
 
   /** @param timeoutMs - Returns the total time to wait, or 0 once there is nothing to wait for. */
-  constructor(clock: Engine['host'], timeoutMs: () => number) {
+  constructor(clock: Engine['platform'], timeoutMs: () => number) {
     this.#clock = clock;
     this.#timeoutMs = timeoutMs;
     this.#startedAt = clock.now();

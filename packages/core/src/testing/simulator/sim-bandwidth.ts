@@ -2,7 +2,7 @@ import { MAX_FRAME_BYTES, Reassembler } from '../../transport/frames.ts';
 import { type FrameChannel, Lanes } from '../../transport/lanes.ts';
 import type { Lane } from '../../transport/transport.ts';
 import type { Scheduler } from './scheduler.ts';
-import type { SimHost } from './sim-host.ts';
+import type { SimPlatform } from './sim-platform.ts';
 
 /** The bottlenecks of a network: each node's upload and download, and each direction of a link. */
 export class SimBandwidth {
@@ -55,7 +55,7 @@ export class SimBandwidth {
 export interface SimWireParts {
   readonly scheduler: Scheduler;
   /** The sender. */
-  readonly host: SimHost;
+  readonly platform: SimPlatform;
   /** Returns when a packet of this size will have passed the link's bottlenecks. */
   reserve(bytes: number): number;
   /** Called when a message's last byte has passed. */
@@ -108,7 +108,7 @@ export class SimWire implements FrameChannel {
   }
 
   #packetPassed(bytes: number): void {
-    if (this.#isClosed || this.#parts.host.condition === 'stopped') return;
+    if (this.#isClosed || this.#parts.platform.condition === 'stopped') return;
     this.bufferedBytes -= bytes;
     this.#passedBytes += bytes;
     for (let [frame] = this.#frames; frame && frame.length <= this.#passedBytes; ) {
@@ -123,7 +123,7 @@ export class SimWire implements FrameChannel {
     const drained = this.#drained;
     if (drained === null || this.bufferedBytes > MAX_FRAME_BYTES) return;
     this.#drained = null;
-    this.#parts.host.arrive(drained);
+    this.#parts.platform.arrive(drained);
   }
 }
 

@@ -1,25 +1,25 @@
 import type { MeshNode } from '../../engines/mesh/mesh-node.ts';
 import type { Hint } from '../../transport/transport.ts';
 import type { Identity } from './checkers.ts';
-import type { SimHost, SimHostParts } from './sim-host.ts';
 import type { SimNodeOptions } from './sim-node.ts';
+import type { SimPlatform, SimPlatformParts } from './sim-platform.ts';
 
 /** What simulated nodes run in: a network of computers, or a single browser. */
 export interface SimEnvironment {
   /** Creates a computer or page for one node instance. */
-  place(id: string, host: SimHostParts): SimPlace;
-  /** Called after any host resumes from a pause. */
+  place(id: string, platform: SimPlatformParts): SimPlace;
+  /** Called after any process resumes from a pause. */
   resumed(): void;
 }
 
 /** Where one node instance runs. */
 export interface SimPlace {
-  readonly host: SimHost;
+  readonly platform: SimPlatform;
   /** Starts the production runtime. */
   start(options: SimNodeOptions): MeshNode;
-  /** Called after the host crashes. */
+  /** Called after the process crashes. */
   crashed(): void;
-  /** Called when the host resumes from a pause. */
+  /** Called when the process resumes from a pause. */
   resumed(): void;
   /** Delivers a hint about this node to every node that has a link to it. */
   hintOthers(kind: Hint): void;

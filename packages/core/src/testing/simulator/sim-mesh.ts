@@ -2,10 +2,10 @@ import { createNode } from '../../engines/mesh/join.ts';
 import { resolveOptions } from '../../engines/mesh/options.ts';
 import type { Scheduler } from './scheduler.ts';
 import type { SimEnvironment, SimEnvironmentWatcher, SimPlace } from './sim-environment.ts';
-import { SimHost, type SimHostParts } from './sim-host.ts';
 import { SimNet } from './sim-net.ts';
 import { SimNetwork } from './sim-network.ts';
 import { electionMode } from './sim-node.ts';
+import { SimPlatform, type SimPlatformParts } from './sim-platform.ts';
 import { between, type Random, seededRandom } from './sim-random.ts';
 import { DISK_MS, SimStore } from './sim-store.ts';
 import { describeBytes } from './trace.ts';
@@ -45,7 +45,7 @@ export class SimMesh implements SimEnvironment {
       bandwidthKbps,
       watcher: {
         delivered: (to, from, lane, bytes) => {
-          watcher.received(to, from, to.host.now(), () => `${lane} ${describeBytes(bytes)}`);
+          watcher.received(to, from, to.platform.now(), () => `${lane} ${describeBytes(bytes)}`);
         },
         closed: (transport) => watcher.closed(transport),
       },
@@ -53,24 +53,24 @@ export class SimMesh implements SimEnvironment {
     this.net = new SimNet(this.network, ids, (what) => watcher.trace('sim', what));
   }
 
-  place(id: string, parts: SimHostParts): SimPlace {
-    const host = new SimHost(parts);
-    const transport = this.network.transport(id, host);
+  place(id: string, parts: SimPlatformParts): SimPlace {
+    const platform = new SimPlatform(parts);
+    const transport = this.network.transport(id, platform);
     return {
-      host,
+      platform,
       start: ({ election: elect, voter = true, clock: _clock, device = id, ...rest }) => {
         const { store: given, ...options } = rest;
-        host.device = device;
+        platform.device = device;
         const election = elect?.();
         const isSimulated = given === true || (voter && electionMode(election) === 'quorum');
         const owner = isSimulated ? id : device;
         this.#owners.set(id, owner);
-        const view = () => this.#storeOf(owner).for((callback) => host.arrive(callback));
-        host.deviceJournal = (key) => view().journal(key);
+        const view = () => this.#storeOf(owner).for((callback) => platform.arrive(callback));
+        platform.deviceJournal = (key) => view().journal(key);
         const store = isSimulated ? view() : given;
         const made = { ...options, ...(store && { store }), ...(election && { election }) };
         const resolved = resolveOptions({ ...made, cluster: this.#cluster, id, transport });
-        return createNode(resolved, host);
+        return createNode(resolved, platform);
       },
       crashed: () => transport.crash(),
       resumed: () => transport.resumed(),

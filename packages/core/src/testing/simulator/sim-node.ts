@@ -6,7 +6,7 @@ import type { JoinOptions } from '../../engines/mesh/options.ts';
 import type { Quorum } from '../../engines/mesh/quorum.ts';
 import type { Observation } from './checkers.ts';
 import type { SimClockFault } from './sim-clock.ts';
-import type { SimHost } from './sim-host.ts';
+import type { SimPlatform } from './sim-platform.ts';
 
 /** One public event of a node, with ids in place of members. */
 export interface SimEvent {
@@ -65,14 +65,14 @@ export interface SimNodeWatcher {
 }
 
 /** Records a node's events and forwards observations for the checkers to `watcher`. */
-export function watchNode(node: MeshNode, host: SimHost, watcher: SimNodeWatcher): SimNode {
+export function watchNode(node: MeshNode, platform: SimPlatform, watcher: SimNodeWatcher): SimNode {
   const events: SimEvent[] = [];
   record(node, (event) => {
     const dated = { at: watcher.now(), ...event };
     events.push(dated);
     watcher.recorded(dated);
   });
-  observe(node, host, watcher);
+  observe(node, platform, watcher);
   return Object.defineProperty(node, 'events', { value: events, enumerable: true }) as SimNode;
 }
 
@@ -122,7 +122,7 @@ function recordVoters(node: MeshNode, add: (event: Omit<SimEvent, 'at'>) => void
   });
 }
 
-function observe(node: MeshNode, host: SimHost, watcher: SimNodeWatcher): void {
+function observe(node: MeshNode, platform: SimPlatform, watcher: SimNodeWatcher): void {
   watcher.observed({ type: 'started', node });
   const leave = node.leave.bind(node);
   // Every departure goes through leave(), because simulated pages never unload.
@@ -142,11 +142,11 @@ function observe(node: MeshNode, host: SimHost, watcher: SimNodeWatcher): void {
   for (const type of ['memberjoin', 'membersuspect', 'memberalive'] as const)
     node.addEventListener(type, ({ member }) => watcher.observed({ type, node, member }));
   node.addEventListener('memberleave', ({ member, reason }) => {
-    const local = host.now();
+    const local = platform.now();
     watcher.observed({ type: 'memberleave', node, member, reason, local });
   });
   leadership.addEventListener('change', ({ leader, epoch, previous, reason }) => {
-    const local = host.now();
+    const local = platform.now();
     watcher.observed({ type: 'change', node, leader, epoch, previous, reason, local });
   });
 }

@@ -4,8 +4,8 @@ import type { Identity } from './checkers.ts';
 import type { Scheduler } from './scheduler.ts';
 import { SimBrowser, type SimPage } from './sim-browser.ts';
 import type { SimEnvironment, SimEnvironmentWatcher, SimPlace } from './sim-environment.ts';
-import type { SimHostParts } from './sim-host.ts';
 import type { SimNodeOptions } from './sim-node.ts';
+import type { SimPlatformParts } from './sim-platform.ts';
 import { seededRandom } from './sim-random.ts';
 
 /** The tabs of one browser, with no network. */
@@ -40,10 +40,10 @@ export class SimTabs implements SimEnvironment {
     });
   }
 
-  place(id: string, host: SimHostParts): SimPlace {
-    const page = this.browser.page(id, host);
+  place(id: string, platform: SimPlatformParts): SimPlace {
+    const page = this.browser.page(id, platform);
     return {
-      host: page,
+      platform: page,
       start: (options) => {
         const node = this.#start(id, page, options);
         this.#nodes.set(page, node);

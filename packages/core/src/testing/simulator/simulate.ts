@@ -30,7 +30,7 @@ export interface SimulateOptions extends SimSettings {
 /**
  * Creates a deterministic simulation of a cluster in virtual time.
  *
- * The production runtime, state machine and codec run on simulated hosts and a simulated network.
+ * The production runtime, state machine and codec run in simulated processes and a simulated network.
  * Invariants are checked after every event.
  *
  * @param options - The seed, the nodes, and the options they share.
@@ -137,7 +137,7 @@ export class Simulation {
 
   /** Ids of the running nodes that are not paused or frozen, and so can run application code. */
   get awake(): readonly string[] {
-    return this.running.filter((id) => this.#process(id).host.condition === 'running');
+    return this.running.filter((id) => this.#process(id).platform.condition === 'running');
   }
 
   /** Returns the latest instance with this id, even if it has crashed or left. */
@@ -236,7 +236,7 @@ export class Simulation {
     return this.#start(id, process.options, this.now);
   }
 
-  /** Pauses a node without warning. Nothing runs on its host, and incoming events are queued. */
+  /** Pauses a node without warning. Nothing runs in its process, and incoming events are queued. */
   pause(id: string): void {
     const process = this.#upProcess(id);
     this.#act(`pause ${id}`);
@@ -283,10 +283,10 @@ export class Simulation {
 
   /** Applies skew or drift to a node's clocks. */
   clock(id: string, fault: SimClockFault): void {
-    const { host } = this.#upProcess(id);
+    const { platform } = this.#upProcess(id);
     const { jumpMs = 0, rate } = fault;
     this.#act(`clock ${id} jump=${jumpMs}${rate === undefined ? '' : ` rate=${rate}`}`);
-    host.setClock(fault);
+    platform.setClock(fault);
   }
 
   /**
@@ -298,11 +298,11 @@ export class Simulation {
     intervalMs: number,
     { phaseMs = 0 }: { readonly phaseMs?: number } = {},
   ): void {
-    const { host } = this.#upProcess(id);
+    const { platform } = this.#upProcess(id);
     checkNumber('intervalMs', intervalMs, 0, Number.MAX_SAFE_INTEGER);
     checkNumber('phaseMs', phaseMs, 0, Number.MAX_SAFE_INTEGER);
     this.#act(`throttle ${id} ${intervalMs}`);
-    host.throttle(intervalMs, phaseMs);
+    platform.throttle(intervalMs, phaseMs);
   }
 
   /**
@@ -372,7 +372,7 @@ export class Simulation {
   }
 
   #timer(ms: number, node: string | undefined, callback: () => void): () => void {
-    if (node !== undefined) return this.#process(node).host.timer(callback, ms);
+    if (node !== undefined) return this.#process(node).platform.timer(callback, ms);
     const task = this.#scheduler.schedule(this.now + ms, callback);
     return () => {
       task.cancelled = true;
@@ -388,12 +388,12 @@ export class Simulation {
     const random = () => (isNamed && this.#options.jitter === false ? 0.5 : seeded());
     const clock = new SimClock(this.#scheduler, startAt, offsetMs);
     const ran = () => this.#touched.add(process);
-    const host = { scheduler: this.#scheduler, clock, random, startAt, ran };
+    const platform = { scheduler: this.#scheduler, clock, random, startAt, ran };
     const process = new SimProcess({
       id,
       options: own,
       common: this.#nodeOptions,
-      place: this.#environment.place(id, host),
+      place: this.#environment.place(id, platform),
       watcher: {
         now: () => this.now,
         recorded: (event) => this.#trace.add(this.now, id, describeEvent(event)),
@@ -439,8 +439,8 @@ export class Simulation {
 
   #check(): void {
     for (const process of this.#touched) {
-      if (process.host.condition === 'running') this.#observe(readOf(process.node));
-      this.#checkQueue(`the queue of ${process.id}`, process.host.heldCount);
+      if (process.platform.condition === 'running') this.#observe(readOf(process.node));
+      this.#checkQueue(`the queue of ${process.id}`, process.platform.heldCount);
     }
     if (this.#touched.size > 0) {
       if (this.#mode === 'quorum') this.#checkLeases();
@@ -460,7 +460,9 @@ export class Simulation {
 
   /** Skips tabs that are paused or catching up, which cannot yet know of a stolen lock. */
   #checkClaims(): void {
-    const awake = [...this.#processes.values()].filter(({ isUp, host }) => isUp && host.isCaughtUp);
+    const awake = [...this.#processes.values()].filter(
+      ({ isUp, platform }) => isUp && platform.isCaughtUp,
+    );
     const leading = awake.map(({ node }) => node).filter(({ leadership }) => leadership.isSelf);
     const claims = leading.map((node) => ({ node, epoch: node.leadership.epoch }));
     this.#observe({ type: 'claims', claims, at: this.now });

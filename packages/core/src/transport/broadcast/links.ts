@@ -6,7 +6,7 @@ import { isBrowser, nodeLocks } from '../../platform/runtime.ts';
 import type { SiblingState, Siblings } from '../siblings.ts';
 import type { Lane, SendResult, TransportHandler } from '../transport.ts';
 import { HeadCount } from './head-count.ts';
-import { Link, type LinkHost } from './link.ts';
+import { Link, type LinkOwner } from './link.ts';
 import { type HereMessage, isHere } from './message.ts';
 
 export interface LinksOptions {
@@ -35,7 +35,7 @@ export interface LinksOptions {
  * A seat is an endpoint name with its own Web Lock. A node takes a new seat each time it opens its
  * links, because peers treat a released lock as proof that the old seat is dead.
  */
-export class Links implements LinkHost {
+export class Links implements LinkOwner {
   readonly id: string;
   readonly #seat: string;
   readonly handler: TransportHandler;

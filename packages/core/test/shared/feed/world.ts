@@ -57,7 +57,7 @@ export function simulateWorld(cursors: (typeof CURSORS)[number], seed = 1) {
     Math.floor(Number(cursors === 'opaque' ? reverse(cursor) : cursor) / SPACING);
   let snapshotCount = 0;
 
-  async function connect({ id, engine: { host } }: DoyenNode, context: FeedContext<Message>) {
+  async function connect({ id, engine: { platform } }: DoyenNode, context: FeedContext<Message>) {
     const { after, emit, expired, fail, signal, sleep } = context;
     server.connects += 1;
     connections.set(context, id);
@@ -74,13 +74,13 @@ export function simulateWorld(cursors: (typeof CURSORS)[number], seed = 1) {
         const numbers = Array.from({ length }, () => ++sent);
         emit({ numbers, padding: server.padding }, encode(sent * SPACING));
       }
-      if (!signal.aborted) host.alarm(poll, pick([5, 5, 30]));
+      if (!signal.aborted) platform.alarm(poll, pick([5, 5, 30]));
     };
     poll();
   }
 
   /** @param saved - The last event of a saved copy, which the listener restores first. */
-  function listen({ id, engine: { host } }: DoyenNode, saved?: number): void {
+  function listen({ id, engine: { platform } }: DoyenNode, saved?: number): void {
     const stop = handles.get(id)?.listen(
       ({ numbers }) => {
         for (const number of numbers) {
@@ -95,7 +95,7 @@ export function simulateWorld(cursors: (typeof CURSORS)[number], seed = 1) {
         async onGap({ isExpired }) {
           const latest = isExpired ? server.sent : (saved ?? server.sent);
           const offset = cursors.startsWith('foreign') ? ++snapshotCount % SPACING : 0;
-          await pause(host, pick([0, 10, 300]));
+          await pause(platform, pick([0, 10, 300]));
           if (server.isDown) throw new Error('The server is down');
 
           listener.latest = latest;
@@ -125,7 +125,7 @@ export function simulateWorld(cursors: (typeof CURSORS)[number], seed = 1) {
       factory: (context: unknown) => connect(node, context as FeedContext<Message>),
       feed: {
         compare: isOrdered ? (a, b) => Number(a) - Number(b) : undefined,
-        create: (resource) => createFeed(resource, node.engine.host),
+        create: (resource) => createFeed(resource, node.engine.platform),
       },
     };
     const { handle } = new Resource(definition, '').copy({ join: async () => node });

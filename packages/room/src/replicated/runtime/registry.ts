@@ -166,21 +166,21 @@ class Registry implements Feature {
 
   /** Switching off a voter that a state still counts on could cost that state its quorum (R6). */
   async #awaitRemoval(id: string): Promise<void> {
-    const { host } = this.#node.engine;
-    const deadline = host.now() + REMOVAL_MS;
+    const { platform } = this.#node.engine;
+    const deadline = platform.now() + REMOVAL_MS;
     for (const driver of this.#listed) {
       const { client } = driver.replica;
       // A state that has not been recovered yet may depend on any voter.
       while (client.published?.voters.some((set) => Object.values(set).includes(id)) ?? true) {
         if (driver.closed) throw driver.closed;
-        if (host.now() >= deadline) {
+        if (platform.now() >= deadline) {
           throw new DoyenError(
             'timeout',
             `Voter ${formatValue(id)} was removed, but ${formatValue(driver.name)} still depends on it. Keep it running, and check that every other voter has called replicated().`,
           );
         }
         driver.loop.schedule();
-        await pause(host, REMOVAL_CHECK_MS);
+        await pause(platform, REMOVAL_CHECK_MS);
       }
     }
   }

@@ -51,7 +51,7 @@ export class Application {
     const { observer } = this;
     const state = openLog(this.#world, this.node, version);
     // A reload takes effect in the next task.
-    this.node.engine.host.nextTask(() => {
+    this.node.engine.platform.nextTask(() => {
       this.version = version;
     });
     if (this.state) return;

@@ -169,7 +169,7 @@ export class World {
 
   /** Runs a callback on a node's own clock, unless that instance has stopped by then. */
   later(node: SimNode, ms: number, callback: () => void): void {
-    node.engine.host.timer(callback, ms);
+    node.engine.platform.timer(callback, ms);
   }
 
   chance(probability: number): boolean {

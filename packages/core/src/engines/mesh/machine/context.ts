@@ -12,7 +12,7 @@ export interface Context {
    * nodes that start together do not all ping the leader at the same moment.
    */
   readonly firstTickAt: number;
-  /** The host executes these in order after the current input. */
+  /** The driver executes these in order after the current input. */
   readonly effects: Effect[];
   /** Time of the current input. */
   now: number;

@@ -19,7 +19,7 @@ export class LocalDelivery {
   hold(isCorked: boolean): void {
     if (this.#waiting) return;
     this.#waiting = [];
-    if (isCorked) this.#context.engine.host.nextTask(() => this.#release());
+    if (isCorked) this.#context.engine.platform.nextTask(() => this.#release());
     else this.hurry();
   }
 

@@ -19,7 +19,7 @@ export async function runFactory(
 ): Promise<Methods> {
   // Whoever has raised the deadline expects the factory to take longer.
   const slowMs = Math.max(SLOW_MS, SLOW_SHARE * openTimeoutMs);
-  const cancelWarning = engine.host.timer(() => {
+  const cancelWarning = engine.platform.timer(() => {
     const message = `The factory of service ${formatValue(name)} has not resolved after ${formatDuration(slowMs)}. Calls are waiting for it.`;
     fault('service-slow', message);
   }, slowMs);

@@ -57,7 +57,7 @@ export class FeedLeader implements FeedService {
     const run = {
       label: labelOf(this.#definition),
       context,
-      clock: this.#node.engine.host,
+      clock: this.#node.engine.platform,
       connect,
       compare: this.#definition.feed?.compare,
     };

@@ -31,13 +31,13 @@ export function inWorker<Exposed extends (context: never) => unknown>(
       throw new DoyenError('unsupported', message);
     }
 
-    const host = new WorkerHost(start(create, context), context);
+    const workerHost = new WorkerHost(start(create, context), context);
     // A slow download looks the same as a missing `expose()`, so later attempts allow more time.
     const timeoutMs = context.openTimeoutMs * LOAD_FACTOR * (hasFailed ? 2 : 1);
     hasFailed = true;
-    await host.open(timeoutMs);
+    await workerHost.open(timeoutMs);
     hasFailed = false;
-    return host;
+    return workerHost;
   };
   return factory as unknown as Exposed;
 }

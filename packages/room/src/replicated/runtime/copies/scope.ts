@@ -53,9 +53,9 @@ export class Scope {
   /** Waits up to `limitMs` for `isSettled`. */
   async settle(limitMs: number): Promise<void> {
     const { engine } = this.#node;
-    const deadline = engine.host.now() + limitMs;
-    while (!this.isSettled && !hasEnded(engine.state) && engine.host.now() < deadline)
-      await pause(engine.host, CHECK_MS);
+    const deadline = engine.platform.now() + limitMs;
+    while (!this.isSettled && !hasEnded(engine.state) && engine.platform.now() < deadline)
+      await pause(engine.platform, CHECK_MS);
   }
 
   /** Compares the node's secrets with those at the last call. No event reports a change. */

@@ -11,7 +11,7 @@ export class DurableEpoch {
   readonly #ineligibility: Ineligibility;
   /** `null` until the store has been read. Without a store, every epoch counts as stored. */
   #stored: number | null;
-  /** The highest epoch that the host was asked to store. */
+  /** The highest epoch that the driver was asked to store. */
   #requested = 0;
   /** When the pending write makes this node ineligible. */
   #overdueAt = Infinity;
@@ -23,7 +23,7 @@ export class DurableEpoch {
     if (this.#stored === null) markIneligible(view, ineligibility, 'storing');
   }
 
-  /** Returns whether `epoch` is stored. If not, asks the host to store it. */
+  /** Returns whether `epoch` is stored. If not, asks the driver to store it. */
   require(epoch: number): boolean {
     if (this.#stored === null) return false;
     if (epoch <= this.#stored) return true;

@@ -27,7 +27,7 @@ export interface Voting {
    */
   restore(bytes: Uint8Array | null, freshId: string): string | null;
   stored(ticket: number): void;
-  /** Makes this node an observer until the host calls `stored()` or `restore()` after all. */
+  /** Makes this node an observer until the driver calls `stored()` or `restore()` after all. */
   storageFailed(): void;
   /** Calls `done` once, with the refusal or with `null` on success. */
   changeVoters(change: VotersChange, done: ChangeDone): void;

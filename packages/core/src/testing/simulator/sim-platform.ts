@@ -1,17 +1,17 @@
 import type { Journal } from '../../base/journal.ts';
 import type { Lifecycle } from '../../base/link.ts';
-import type { Host } from '../../platform/host.ts';
-import { sleepAwareClock } from '../../platform/system-host.ts';
+import type { Platform } from '../../platform/platform.ts';
+import { sleepAwareClock } from '../../platform/system-platform.ts';
 import { checkNumber } from './check-range.ts';
 import type { Scheduler, Task } from './scheduler.ts';
 import type { SimClock, SimClockFault } from './sim-clock.ts';
 
-export interface SimHostParts {
+export interface SimPlatformParts {
   readonly scheduler: Scheduler;
   readonly clock: SimClock;
   readonly random: () => number;
   readonly startAt: number;
-  /** Called just before code runs on the host. */
+  /** Called just before code runs in the process. */
   readonly ran: () => void;
 }
 
@@ -19,7 +19,7 @@ export interface SimHostParts {
  * The computer or page that runs one node instance, with its clocks and timers. Events are queued
  * while it is paused.
  */
-export class SimHost implements Host {
+export class SimPlatform implements Platform {
   device = '';
   deviceJournal: ((key: string) => Journal) | undefined;
   readonly clock: SimClock;
@@ -37,7 +37,7 @@ export class SimHost implements Host {
   #throttleMs = 0;
   #phaseMs = 0;
 
-  constructor(parts: SimHostParts) {
+  constructor(parts: SimPlatformParts) {
     this.#ran = parts.ran;
     this.#scheduler = parts.scheduler;
     this.clock = parts.clock;
@@ -95,7 +95,7 @@ export class SimHost implements Host {
     for (const listener of [...this.#listeners]) listener(kind);
   }
 
-  /** Runs an external event. It is queued if the host is paused, and dropped if it has stopped. */
+  /** Runs an external event. It is queued if the process is paused, and dropped if it has stopped. */
   arrive(callback: () => void): void {
     if (this.#condition === 'running') {
       this.#ran();
@@ -109,7 +109,7 @@ export class SimHost implements Host {
     return this.#held.length;
   }
 
-  /** Whether the host is running and has drained the backlog from its last pause. */
+  /** Whether the process is running and has drained the backlog from its last pause. */
   get isCaughtUp(): boolean {
     return this.#condition === 'running' && this.#releasingCount === 0;
   }
@@ -136,7 +136,7 @@ export class SimHost implements Host {
     this.#resetTimers();
   }
 
-  /** Stops the host permanently. */
+  /** Stops the process permanently. */
   stop(): void {
     this.#condition = 'stopped';
     this.#held = [];
@@ -179,7 +179,7 @@ export class SimHost implements Host {
   }
 
   #fire(timer: Timer): void {
-    // An overdue timer of a paused host is set again when it resumes.
+    // An overdue timer of a paused process is set again when it resumes.
     if (this.#condition !== 'running') return;
     this.#timers.delete(timer);
     this.#ran();
@@ -198,7 +198,7 @@ export class SimHost implements Host {
 }
 
 interface Timer {
-  /** In the host's own monotonic time. */
+  /** In the process's own monotonic time. */
   readonly due: number;
   readonly callback: () => void;
   readonly isThrottled: boolean;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { sleepAwareClock, systemHost } from '../../src/platform/system-host.ts';
+import { sleepAwareClock, systemPlatform } from '../../src/platform/system-platform.ts';
 
 /** A clock whose monotonic and wall sources the test controls. */
 function clock(): { read: () => number; move: (monotonicMs: number, wallMs: number) => number } {
@@ -46,23 +46,23 @@ it('M9: clock rounding errors do not accumulate', () => {
   expect(elapsed).toBeCloseTo(1000);
 });
 
-it('the system host provides a clock, randomness and timers', async () => {
-  const host = systemHost();
-  const before = host.now();
-  await new Promise<void>((resolve) => host.timer(resolve, 5));
-  expect(host.now()).toBeGreaterThan(before);
-  const draws = new Set(Array.from({ length: 100 }, () => host.random()));
+it('the system platform provides a clock, randomness and timers', async () => {
+  const platform = systemPlatform();
+  const before = platform.now();
+  await new Promise<void>((resolve) => platform.timer(resolve, 5));
+  expect(platform.now()).toBeGreaterThan(before);
+  const draws = new Set(Array.from({ length: 100 }, () => platform.random()));
   expect(draws.size).toBeGreaterThan(90);
   for (const draw of draws) expect(draw >= 0 && draw < 1).toBe(true);
 });
 
 it('a canceled timer does not fire', async () => {
-  const host = systemHost();
+  const platform = systemPlatform();
   let hasFired = false;
-  const cancel = host.timer(() => {
+  const cancel = platform.timer(() => {
     hasFired = true;
   }, 1);
   cancel();
-  await new Promise<void>((resolve) => host.timer(resolve, 10));
+  await new Promise<void>((resolve) => platform.timer(resolve, 10));
   expect(hasFired).toBe(false);
 });

@@ -3,10 +3,10 @@ import type { Journal } from '../base/journal.ts';
 import type { Lifecycle } from '../base/link.ts';
 
 /**
- * The runtime APIs that the mesh engine depends on. Browsers and Node.js use `systemHost()`, and
+ * The runtime APIs that the mesh engine depends on. Browsers and Node.js use `systemPlatform()`, and
  * the simulator provides its own.
  */
-export interface Host extends Clock {
+export interface Platform extends Clock {
   /** Monotonic milliseconds that keep advancing during system sleep. */
   now(): number;
   /** Wall-clock milliseconds, for `startedAt` and for checking that epochs are plausible. */
@@ -17,6 +17,6 @@ export interface Host extends Clock {
   readonly deviceJournal?: ((key: string) => Journal) | undefined;
   /** Uniform in [0, 1). */
   random(): number;
-  /** Reports page lifecycle events until `signal` aborts. Each host serves one node. */
+  /** Reports page lifecycle events until `signal` aborts. Each platform serves one node. */
   watchLifecycle(listener: (kind: Lifecycle) => void, signal: AbortSignal): void;
 }

@@ -2,36 +2,36 @@ import { describe, expect, it } from 'vitest';
 import { SimClock } from '../../src/testing/simulator/sim-clock.ts';
 import { NetworkHarness } from './network-harness.ts';
 
-describe('SimHost', () => {
+describe('SimPlatform', () => {
   it('fires timers after at least their delay, in whole milliseconds', () => {
-    const { harness, host, fired } = watched();
-    host.timer(fired('late'), 10.2);
-    host.timer(fired('soon'), 0);
+    const { harness, platform, fired } = watched();
+    platform.timer(fired('late'), 10.2);
+    platform.timer(fired('soon'), 0);
     harness.run(50);
     expect(fired.log).toEqual(['soon@1', 'late@11']);
   });
 
   it('does not fire canceled timers, or any timer after stopping', () => {
-    const { harness, host, fired } = watched();
-    host.timer(fired('cancelled'), 5)();
-    host.timer(fired('stopped'), 20);
+    const { harness, platform, fired } = watched();
+    platform.timer(fired('cancelled'), 5)();
+    platform.timer(fired('stopped'), 20);
     harness.run(10);
-    host.stop();
-    host.timer(fired('after'), 1);
+    platform.stop();
+    platform.timer(fired('after'), 1);
     harness.run(50);
     expect(fired.log).toEqual([]);
   });
 
   it('delivers tasks queued during a pause before overdue timers, each in order', () => {
-    const { harness, host, fired } = watched();
-    host.timer(fired('second'), 30);
-    host.timer(fired('first'), 20);
-    host.pause();
-    host.arrive(fired('message 1'));
+    const { harness, platform, fired } = watched();
+    platform.timer(fired('second'), 30);
+    platform.timer(fired('first'), 20);
+    platform.pause();
+    platform.arrive(fired('message 1'));
     harness.run(100);
-    host.arrive(fired('message 2'));
+    platform.arrive(fired('message 2'));
     expect(fired.log).toEqual([]);
-    host.resume(fired('resumed'));
+    platform.resume(fired('resumed'));
     harness.run(0);
     expect(fired.log).toEqual([
       'resumed@100',
@@ -43,48 +43,48 @@ describe('SimHost', () => {
   });
 
   it('keeps queued tasks when paused again immediately', () => {
-    const { harness, host, fired } = watched();
-    host.pause();
-    host.arrive(fired('message'));
-    host.timer(fired('timer'), 5);
+    const { harness, platform, fired } = watched();
+    platform.pause();
+    platform.arrive(fired('message'));
+    platform.timer(fired('timer'), 5);
     harness.run(10);
-    host.resume(() => undefined);
-    host.pause();
+    platform.resume(() => undefined);
+    platform.pause();
     harness.run(10);
     expect(fired.log).toEqual([]);
-    host.resume(() => undefined);
+    platform.resume(() => undefined);
     harness.run(0);
     expect(fired.log).toEqual(['message@20', 'timer@20']);
   });
 
   it('M9: aligns throttled timers to the throttle interval without delaying messages', () => {
-    const { harness, host, fired } = watched();
-    host.timer(fired('before'), 1500);
-    host.throttle(1000);
-    host.timer(fired('after'), 100);
+    const { harness, platform, fired } = watched();
+    platform.timer(fired('before'), 1500);
+    platform.throttle(1000);
+    platform.timer(fired('after'), 100);
     harness.run(500);
-    host.arrive(fired('message'));
+    platform.arrive(fired('message'));
     harness.run(2000);
     expect(fired.log).toEqual(['message@500', 'after@1000', 'before@2000']);
-    host.timer(fired('free'), 700);
-    host.throttle(0);
+    platform.timer(fired('free'), 700);
+    platform.throttle(0);
     harness.run(1000);
     expect(fired.log.at(-1)).toBe('free@3200');
   });
 
   it('applies a clock rate change to the monotonic clock and pending timers', () => {
-    const { harness, host, fired } = watched();
-    host.timer(fired('timer'), 100);
+    const { harness, platform, fired } = watched();
+    platform.timer(fired('timer'), 100);
     harness.run(50);
-    host.setClock({ rate: 2 });
+    platform.setClock({ rate: 2 });
     harness.run(100);
     expect(fired.log).toEqual(['timer@75']);
-    expect(host.now()).toBe(250);
+    expect(platform.now()).toBe(250);
   });
 });
 
 describe('SimClock', () => {
-  it('does not advance before its host starts', () => {
+  it('does not advance before its platform starts', () => {
     const harness = new NetworkHarness();
     const clock = new SimClock(harness.scheduler, 40, 7);
     const first = { now: clock.now(), wall: clock.wallNow() };
@@ -107,5 +107,5 @@ function watched() {
   const harness = new NetworkHarness();
   const log: string[] = [];
   const fired = (name: string) => () => void log.push(`${name}@${harness.scheduler.now}`);
-  return { harness, host: harness.host(), fired: Object.assign(fired, { log }) };
+  return { harness, platform: harness.platform(), fired: Object.assign(fired, { log }) };
 }

@@ -1,12 +1,12 @@
 import { MAX_TIMER_MS } from '../base/clock.ts';
 import type { Lifecycle } from '../base/link.ts';
-import type { Host } from './host.ts';
 import { nextTask } from './next-task.ts';
 import { isPageHidden, watchPage } from './page-lifecycle.ts';
+import type { Platform } from './platform.ts';
 import { WorkerTimer } from './worker-timer.ts';
 
-/** The host for a page, a worker or a Node.js process. */
-export function systemHost(): Host {
+/** The platform for a page, a worker or a Node.js process. */
+export function systemPlatform(): Platform {
   let notify: (kind: Lifecycle) => void = () => undefined;
   const timers = new WorkerTimer();
   return {

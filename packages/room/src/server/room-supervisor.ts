@@ -26,7 +26,7 @@ import { Visitor } from './visitor.ts';
  * Admits the visitors of one room, and runs the server's node while there are any. A room without
  * visitors must end up with no timers, because a timer keeps a Durable Object running and billed.
  */
-export class RoomHost {
+export class RoomSupervisor {
   readonly #options: AnyOptions;
   readonly #acquireRoom: AcquireRoom;
   readonly #scheduler: RoomScheduler | undefined;
@@ -58,7 +58,7 @@ export class RoomHost {
     this.#changes = options.onChange && new ChangeReporter(options.onChange, this.#report);
   }
 
-  /** Whether nothing would be lost by replacing this with a new host. */
+  /** Whether nothing would be lost by replacing this with a new supervisor. */
   get isEmpty(): boolean {
     if (this.#ownership || this.#changes?.reporting || this.#deadline.isExtended) return false;
     return this.#visitors.size === 0 && this.#exclusiveCount === 0;

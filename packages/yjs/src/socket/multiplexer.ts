@@ -10,7 +10,7 @@ export type Delivery = 'sent' | 'lost' | 'too-large';
  * The leader's side of a group. It opens the real connection on behalf of every page's sockets, and
  * moves them to a new one when a socket cannot use the current one.
  */
-export class Host {
+export class Multiplexer {
   readonly #target: Target;
   readonly #send: (member: string, id: number, reply: Reply) => Delivery;
   readonly #nextTask: (callback: () => void) => void;

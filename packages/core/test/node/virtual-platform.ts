@@ -1,13 +1,13 @@
 import type { Lifecycle } from '../../src/base/link.ts';
-import type { Host } from '../../src/platform/host.ts';
+import type { Platform } from '../../src/platform/platform.ts';
 
 interface Timer {
   readonly at: number;
   readonly callback: () => void;
 }
 
-/** A host with a manually advanced clock. */
-export class VirtualHost implements Host {
+/** A platform with a manually advanced clock. */
+export class VirtualPlatform implements Platform {
   readonly #timers = new Set<Timer>();
   #now = 0;
   #state = 1;
