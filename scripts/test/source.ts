@@ -72,9 +72,10 @@ export function place(node: ts.Node): string {
   return `${source.fileName}:${line + 1}`;
 }
 
+/** Counts a node's lines of code. A limit must not discourage blank lines and comments. */
 export function lineCount(node: ts.Node): number {
-  const source = node.getSourceFile();
-  const first = source.getLineAndCharacterOfPosition(node.getStart()).line;
-  const last = source.getLineAndCharacterOfPosition(node.getEnd()).line;
-  return last - first + 1;
+  const lines = node.getText().split('\n');
+  return lines.filter((line) => !BLANK_OR_COMMENT.test(line)).length;
 }
+
+const BLANK_OR_COMMENT = /^\s*($|\/\/|\/\*|\*( |\/|$))/;

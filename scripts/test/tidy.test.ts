@@ -47,8 +47,7 @@ test('no function is longer than 70 lines', () => {
 });
 
 test('no file is longer than 600 lines', () => {
-  const lines = (file: string) => read(file).split('\n').length;
-  expect(code.filter((file) => lines(file) > MAX_FILE_LINES)).toEqual([]);
+  expect(code.filter((file) => lineCount(parse(file)) > MAX_FILE_LINES)).toEqual([]);
 });
 
 test('no file has a catch-all name such as utils', () => {
