@@ -220,7 +220,7 @@ function counterFailureOf(word = ''): CounterFailure {
 
 /** Ignores how a resignation or a transfer ended, since the trace shows that as events. */
 function ignore(): void {
-  return undefined;
+  return;
 }
 
 function nodeOptions(values: Values): SimNodeOptions {

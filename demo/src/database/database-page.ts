@@ -49,7 +49,10 @@ function drawState({ status, error, isLeader }: SharedSnapshot<unknown>): void {
   document.body.classList.toggle('leads', isLeader);
   document.title = `${isLeader ? '♛ ' : ''}Doyen database`;
   setAttributes(byId('icon'), { href: tabIcon('database', isLeader) });
-  if (error) return showFailure('The database is unavailable.', error);
+  if (error) {
+    showFailure('The database is unavailable.', error);
+    return;
+  }
   const role = isLeader
     ? 'This tab leads and holds the database.'
     : 'Another tab leads. This tab calls it.';

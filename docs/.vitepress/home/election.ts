@@ -62,7 +62,10 @@ export class Election {
     this.#lifetime = new AbortController();
     try {
       const missing = REQUIRED_FEATURES.filter((name) => !globalThis[name]);
-      if (missing.length > 0) return this.#fail(`This browser lacks ${missing.join(' and ')}.`);
+      if (missing.length > 0) {
+        this.#fail(`This browser lacks ${missing.join(' and ')}.`);
+        return;
+      }
       this.#cluster = temporaryCluster(this.#lifetime.signal);
       for (const member of this.view.members) this.#spawn(member);
     } catch (error) {
@@ -115,9 +118,11 @@ export class Election {
   #onReport(member: Member, report: Report): void {
     switch (report.type) {
       case 'failed':
-        return this.#fail(report.message);
+        this.#fail(report.message);
+        return;
       case 'left':
-        return this.#terminate(member);
+        this.#terminate(member);
+        return;
       case 'resumed':
         member.status = 'running';
         return;

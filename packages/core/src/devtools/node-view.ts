@@ -139,7 +139,10 @@ export class NodeView {
     const inspection = this.#node.inspect();
     const { leader, epoch } = inspection;
     if (!leader || this.#obstacle(inspection)) return;
-    if (leader.link === 'self') return void this.#handOver();
+    if (leader.link === 'self') {
+      void this.#handOver();
+      return;
+    }
     this.#requestedEpoch = epoch;
     this.#channel.postMessage(leader.id);
   }

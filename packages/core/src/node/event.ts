@@ -37,8 +37,10 @@ export class AbortableEventTarget extends EventTarget {
     listener: EventListenerOrEventListenerObject | null,
     options?: ListenerOptions,
   ): void {
-    if (typeof options !== 'object' || !options?.signal)
-      return super.addEventListener(type, listener, options);
+    if (typeof options !== 'object' || !options?.signal) {
+      super.addEventListener(type, listener, options);
+      return;
+    }
     const { signal, ...others } = options;
     if (signal.aborted) return;
     super.addEventListener(type, listener, others);

@@ -92,7 +92,8 @@ function withRenameRetries(files: FileSystem): FileSystem {
   async function rename(from: string, to: string): Promise<void> {
     for (let attempt = 1; ; attempt += 1) {
       try {
-        return await files.rename(from, to);
+        await files.rename(from, to);
+        return;
       } catch (error) {
         const isInUse = ['EPERM', 'EACCES', 'EBUSY'].includes(Object(error).code);
         if (!isInUse || attempt === MAX_RENAME_ATTEMPTS) throw error;

@@ -253,7 +253,8 @@ function breakStores(schedule: Schedule): void {
   const { sim, dice, mode } = schedule;
   if (mode === 'tabs') {
     sim.browser.failCounter(dice.pick(['full', 'refused', 'slow']));
-    return schedule.after(schedule.durationMs, () => sim.browser.failCounter(null));
+    schedule.after(schedule.durationMs, () => sim.browser.failCounter(null));
+    return;
   }
   const failure = dice.pick(['read', 'write', 'lost-ack', 'hang']);
   for (const id of sim.ids.filter(() => !dice.once(3))) {

@@ -104,7 +104,7 @@ export class ScriptedMachine {
   }
 
   setJobStatus(): void {
-    return undefined;
+    return;
   }
 
   leave(): void {

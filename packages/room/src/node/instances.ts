@@ -38,7 +38,10 @@ export async function forward(
   // request without a body, and a visitor's own purpose header could forge a command.
   const { host, trailer, [PURPOSE_HEADER]: forged, ...headers } = given;
   const { response, upgraded } = await send(owner, url, headers, purpose, FORWARD_MS);
-  if (!upgraded) return respond(socket, response.statusCode ?? 503);
+  if (!upgraded) {
+    respond(socket, response.statusCode ?? 503);
+    return;
+  }
   const lines = Object.entries(response.headers).map(([name, value]) => `${name}: ${value}\r\n`);
   socket.write(`HTTP/1.1 101 Switching Protocols\r\n${lines.join('')}\r\n`);
   // Either side's error destroys both, and the page connects again.

@@ -260,7 +260,10 @@ class NodePresence extends EventTarget implements Feature {
     if (this.#isRefreshScheduled) return;
     const { platform } = this.#node.engine;
     const delayMs = this.#refreshedAt + FRAME_MS - platform.now();
-    if (delayMs <= 0) return this.#refresh();
+    if (delayMs <= 0) {
+      this.#refresh();
+      return;
+    }
     this.#isRefreshScheduled = true;
     platform.timer(() => {
       this.#isRefreshScheduled = false;

@@ -74,7 +74,10 @@ export class Publisher {
   /** Runs a tick at `dueAt`, or as soon after that as the last tick allows. */
   schedule(dueAt = -Infinity): void {
     const { platform, state } = this.#engine;
-    if (hasEnded(state)) return this.#timer?.cancel();
+    if (hasEnded(state)) {
+      this.#timer?.cancel();
+      return;
+    }
     if (this.#isTickQueued || (!this.#own && this.#passedOn.size === 0)) return;
     const at = Math.max(dueAt, this.#tickedAt + TICK_MS);
     const delayMs = at - platform.now();
@@ -116,7 +119,10 @@ export class Publisher {
     const instances = new Set(members.map(({ instance }) => instance));
     let dueAt = Infinity;
     for (const { member, recipient } of turns) {
-      if (this.#spentUntil > now) return this.schedule();
+      if (this.#spentUntil > now) {
+        this.schedule();
+        return;
+      }
       const latest = this.#updatesFor(member, hub, instances);
       if (recipient.dueAt(latest) <= now)
         this.#sendFrame(member, recipient.takeFrame(latest, now, ++this.#requestCount), hub);

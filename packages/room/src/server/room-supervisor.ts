@@ -71,7 +71,10 @@ export class RoomSupervisor {
 
   /** Adds a socket. The caller must pass its events to `onMessage()` and `onClose()`. */
   accept(socket: ServerSocket, roomId: string, upgrade: UpgradeRequest): void {
-    if (!this.#ensureCapacity()) return socket.close(CLOSE.full, 'full');
+    if (!this.#ensureCapacity()) {
+      socket.close(CLOSE.full, 'full');
+      return;
+    }
     const { authorize, origins, trustMembers = false } = this.#options;
     const { client, isOriginAllowed } = applyOriginPolicy(roomId, upgrade, origins);
     const visitor: Visitor = new Visitor(socket, client, {
@@ -170,7 +173,10 @@ export class RoomSupervisor {
    * socket that has not been admitted skips the queue, because it can only send one short ticket.
    */
   #receive(visitor: Visitor | undefined, handle: () => void): void {
-    if (visitor?.stage !== 'admitted') return handle();
+    if (visitor?.stage !== 'admitted') {
+      handle();
+      return;
+    }
     const job = (): void => {
       this.#sender = visitor.principal;
       handle();

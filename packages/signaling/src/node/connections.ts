@@ -96,7 +96,10 @@ export async function startListening(
 /** Sends an HTTP error and closes the connection without waiting for the client. */
 export function reject(socket: Duplex, status: string): void {
   const destroy = (): void => void socket.destroy();
-  if (!socket.writable) return destroy();
+  if (!socket.writable) {
+    destroy();
+    return;
+  }
   socket.end(`HTTP/1.1 ${status}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`, destroy);
   // `end()` never calls back if the client stops reading.
   setTimeout(destroy, CLOSE_TIMEOUT_MS).unref();

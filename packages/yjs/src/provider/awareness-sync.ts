@@ -130,7 +130,8 @@ export class AwarenessSync {
       this.#bindClient(participant, clientOf(update));
     } catch (cause) {
       const message = `Ignored a malformed awareness update from ${id}.`;
-      return fault({ code: 'malformed', message, member: id, cause });
+      fault({ code: 'malformed', message, member: id, cause });
+      return;
     }
     this.#guard(() => applyAwarenessUpdate(awareness, update, origin), { member: id });
   }

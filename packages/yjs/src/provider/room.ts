@@ -161,10 +161,14 @@ export class Room {
       decoded = decodeMessage(data);
     } catch (cause) {
       const text = `Ignored a malformed message from ${from.id}.`;
-      return this.#listener.fault({ code: 'malformed', message: text, member: from.id, cause });
+      this.#listener.fault({ code: 'malformed', message: text, member: from.id, cause });
+      return;
     }
     const { session, message } = decoded;
-    if (!this.#connection) return this.#decline(from.id, message);
+    if (!this.#connection) {
+      this.#decline(from.id, message);
+      return;
+    }
     let participant = this.participants.get(from.id);
     const isKnown = participant?.instance === from.instance && participant.session === session;
     if (participant && (!isKnown || message.type === 'bye')) this.#remove(participant);
@@ -195,7 +199,10 @@ export class Room {
   }
 
   #post(memberId: string, bytes: Uint8Array): void {
-    if (bytes.length > MAX_MESSAGE_BYTES) return this.#tooLarge(memberId, bytes.length);
+    if (bytes.length > MAX_MESSAGE_BYTES) {
+      this.#tooLarge(memberId, bytes.length);
+      return;
+    }
     if (this.#channel.send(memberId, bytes) === 'sent') return;
     const participant = this.participants.get(memberId);
     if (!participant || participant.isBehind) return;

@@ -155,7 +155,10 @@ export class Connection implements RoutedConnection {
   write(frame: Frame): void {
     const socket = this.#socket;
     if (this.state === 'closed') return;
-    if (this.#queuedBytes + socket.bufferedAmount > MAX_UNSENT_BYTES) return this.#fail(DROPPED);
+    if (this.#queuedBytes + socket.bufferedAmount > MAX_UNSENT_BYTES) {
+      this.#fail(DROPPED);
+      return;
+    }
     if (this.state === 'connecting') {
       this.#queue.push(frame);
       this.#queuedBytes += frame.length;

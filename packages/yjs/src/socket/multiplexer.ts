@@ -122,8 +122,10 @@ export class Multiplexer {
 
   #attach(member: string, id: number, { isMoved }: { readonly isMoved: boolean }): void {
     const client = this.#createClient(member, id);
-    if (this.#clientsOf(member).length >= MAX_SOCKETS_PER_MEMBER)
-      return client.evict({ type: 'unshare', reason: 'too-many' });
+    if (this.#clientsOf(member).length >= MAX_SOCKETS_PER_MEMBER) {
+      client.evict({ type: 'unshare', reason: 'too-many' });
+      return;
+    }
     if (this.#send(member, id, { type: 'accepted' }) !== 'sent') return;
     const open = this.#find('open');
     // A provider that has given up on a silent connection must not get the same one back.

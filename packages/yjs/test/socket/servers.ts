@@ -86,7 +86,8 @@ export class SyncServer {
     const serve = () => this.#backend.serve(socket, request);
     if (request.url?.includes('outsider')) {
       this.#outsiders.add(socket);
-      return serve();
+      serve();
+      return;
     }
     this.connectionCount += 1;
     const send = socket.send.bind(socket) as (...args: unknown[]) => void;

@@ -27,7 +27,8 @@ export class SimLockManager {
     } else if (request.how === 'wait' || this.#isFree(request, this.#waiting)) {
       this.#waiting.push(request);
     } else {
-      return request.answered(false);
+      request.answered(false);
+      return;
     }
     this.#grant();
   }

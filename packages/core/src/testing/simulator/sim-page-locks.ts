@@ -87,7 +87,10 @@ export class SimPageLocks implements Pick<LockManager, 'request' | 'query'> {
   }
 
   #revoke(notify: () => void): void {
-    if (!this.#parts.isWebKit) return notify();
+    if (!this.#parts.isWebKit) {
+      notify();
+      return;
+    }
     this.#unreportedSteals.push(notify);
     this.#parts.afterwards(() => this.#reportSteals());
   }

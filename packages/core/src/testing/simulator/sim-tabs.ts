@@ -61,7 +61,7 @@ export class SimTabs implements SimEnvironment {
   }
 
   resumed(): void {
-    return undefined;
+    return;
   }
 
   #start(id: string, page: SimPage, options: SimNodeOptions): MeshNode {

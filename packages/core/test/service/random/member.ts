@@ -52,7 +52,10 @@ export class Member {
 
   /** Runs `define` now or, like a lazily loaded route, some seconds later. */
   register(define: () => void): void {
-    if (!injects(this.world.plan, 'registration') || this.rng.chance(0.5)) return define();
+    if (!injects(this.world.plan, 'registration') || this.rng.chance(0.5)) {
+      define();
+      return;
+    }
     void this.sleep(100, 15_000).then(() => this.isAlive && define());
   }
 

@@ -126,20 +126,24 @@ export class Nemesis {
     switch (kind) {
       case 'blip':
         net.cut(from, to, { oneWay: rng.chance(0.5) });
-        return this.#endAfter(50, 1000, () => net.join(from, to));
+        this.#endAfter(50, 1000, () => net.join(from, to));
+        return;
       case 'reconnect':
         net.cut(from, to);
-        return this.#endAfter(0, 400, () => {
+        this.#endAfter(0, 400, () => {
           net.reconnect(from, to);
           net.join(from, to);
         });
+        return;
       case 'stall':
         net.stall(from, to, { maxMessages: rng.int(0, 16) });
-        return this.#endAfter(500, 10_000, () => net.unstall(from, to));
+        this.#endAfter(500, 10_000, () => net.unstall(from, to));
+        return;
       case 'relay':
         // Long enough for traffic to be routed through the other members.
         net.cut(from, to, { oneWay: rng.chance(0.5) });
-        return this.#endAfter(4000, 15_000, () => net.join(from, to));
+        this.#endAfter(4000, 15_000, () => net.join(from, to));
+        return;
       case 'isolate': {
         const durationMs = rng.int(1000, 25_000);
         for (const other of others) {
@@ -151,7 +155,8 @@ export class Nemesis {
       case 'noise': {
         const noise = rng.pick(['loss', 'duplicate', 'reorder']);
         net[noise](rng.int(5, 30) / 100);
-        return this.#endAfter(1000, 8000, () => net[noise](0));
+        this.#endAfter(1000, 8000, () => net[noise](0));
+        return;
       }
     }
   }

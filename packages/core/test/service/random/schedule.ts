@@ -99,7 +99,8 @@ function checkState({ plan, history }: World, members: readonly Member[]): void 
   const [value = INITIAL] = values;
   if (values.some(({ serial }) => serial !== value.serial)) {
     const views = members.map(({ name, state }) => `${name} has write ${state?.value.serial}`);
-    return history.fail('convergence', views.join(', '));
+    history.fail('convergence', views.join(', '));
+    return;
   }
   // A deposed leader's writes may be discarded, but not those of a term that is still running.
   const leader = members.find(({ node }) => node.leadership.isSelf);

@@ -99,8 +99,14 @@ class Registry implements Feature {
   }
 
   onEvent(event: EngineEvent): void {
-    if (event.type === 'message') return this.#onPacket(event.from, event.data);
-    if (event.type === 'statechange' && hasEnded(event.state)) return this.#close(event.error);
+    if (event.type === 'message') {
+      this.#onPacket(event.from, event.data);
+      return;
+    }
+    if (event.type === 'statechange' && hasEnded(event.state)) {
+      this.#close(event.error);
+      return;
+    }
     if (event.type === 'memberjoin') this.#departed.delete(event.member.instance);
     if (event.type === 'memberleave' && event.reason !== 'evicted') this.#onDeparture(event.member);
     const isLoss = event.type === 'memberleave' || event.type === 'membersuspect';
@@ -137,7 +143,10 @@ class Registry implements Feature {
     if (!packet) return;
     const [name, message] = packet;
     const driver = this.#drivers.get(name);
-    if (driver?.deletion) return void (message.type !== 'closed' && driver.sendClosed(from));
+    if (driver?.deletion) {
+      if (message.type !== 'closed') driver.sendClosed(from);
+      return;
+    }
     if (driver) driver.receive(from.instance, message);
     else if (message.type === 'hello') sendPacket(this.#node, from, name, { type: 'absent' });
   }

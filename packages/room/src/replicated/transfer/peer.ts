@@ -118,7 +118,8 @@ export class TransferPeer {
   /** Returns the message that a frame completes. @throws if the frame breaks the protocol. */
   receive(frame: Frame): Uint8Array | undefined {
     if (frame.type === 'part') return this.#onPart(frame, frame.bytes);
-    return void this.#onAcknowledged(frame);
+    this.#onAcknowledged(frame);
+    return undefined;
   }
 
   poll(): void {
@@ -204,12 +205,21 @@ export class TransferPeer {
         ...(problem && { problem }),
       });
     };
-    if (offset > download.received) return void acknowledge('gap');
+    if (offset > download.received) {
+      acknowledge('gap');
+      return undefined;
+    }
     // A part that adds little counts as lost, which bounds the number of pieces.
     const newBytes = end - download.received;
-    if (newBytes < (end < total ? MIN_PART_BYTES : 1)) return void acknowledge();
+    if (newBytes < (end < total ? MIN_PART_BYTES : 1)) {
+      acknowledge();
+      return undefined;
+    }
     const sources = part.sources?.map((key) => this.#sources.find((each) => each.key === -key));
-    if (sources && !sources.every((each) => each !== undefined)) return void acknowledge('source');
+    if (sources && !sources.every((each) => each !== undefined)) {
+      acknowledge('source');
+      return undefined;
+    }
     download.parts.push(bytes.slice(-newBytes));
     download.received = end;
     download.movedAt = this.#env.now();

@@ -53,16 +53,26 @@ class AddressRouter implements Router {
 
   fromClient(client: Client, frame: Frame, head: Head | null): void {
     const connection = this.#connection;
-    if (!head) return connection.write(frame);
+    if (!head) {
+      connection.write(frame);
+      return;
+    }
     const { address, type } = head;
     // The server also routes `name\0session` to a provider of `name` that has no
     // `sessionAwareness`.
     const holder = this.#holders.get(address) ?? this.#holders.get(address.split('\0')[0] ?? '');
-    if (holder && holder !== client)
-      return client.evict({ type: 'unshare', reason: 'address-in-use' });
-    if (type === CLOSE) return this.#close(address);
-    if (!holder && (this.#closed.has(address) || this.#closed.size >= MAX_CLOSED_ADDRESSES))
-      return connection.renew(client, isCustom(HOCUSPOCUS, head) ? frame : undefined);
+    if (holder && holder !== client) {
+      client.evict({ type: 'unshare', reason: 'address-in-use' });
+      return;
+    }
+    if (type === CLOSE) {
+      this.#close(address);
+      return;
+    }
+    if (!holder && (this.#closed.has(address) || this.#closed.size >= MAX_CLOSED_ADDRESSES)) {
+      connection.renew(client, isCustom(HOCUSPOCUS, head) ? frame : undefined);
+      return;
+    }
     this.#holders.set(address, client);
     if (type === AUTH && connection.isLate(client)) this.#awaitReply(client);
     connection.write(frame);
@@ -80,8 +90,10 @@ class AddressRouter implements Router {
     if (!holder) return;
     // A client that joined an open connection is judged by that connection's cookie, which may
     // predate the user's login. Retry on a new connection before passing on a restriction.
-    if (connection.isLate(holder) && (isRefusal(head) || isReadOnlyGrant(head)))
-      return connection.renew(holder);
+    if (connection.isLate(holder) && (isRefusal(head) || isReadOnlyGrant(head))) {
+      connection.renew(holder);
+      return;
+    }
     if (isAnswer(head)) holder.isSynced = true;
     connection.deliver(holder, frame);
   }

@@ -63,7 +63,8 @@ export class EventReceiver {
       event = this.#context.payloads.unpack(payload, 'emit()', 'event');
     } catch (error) {
       this.#context.fault('invalid-value', (error as Error).message, error);
-      return this.#listener.onGap();
+      this.#listener.onGap();
+      return;
     }
     this.#listener.onEvent(event);
   }

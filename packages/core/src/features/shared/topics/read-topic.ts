@@ -44,8 +44,14 @@ export async function readTopic(
     logged = error.message;
   };
   const deliver = (item: TopicItem): void => {
-    if (item.type === 'event') return listener.onEvent(item.event);
-    if (item.type === 'error') return report(fromPostedError(item.error, operation));
+    if (item.type === 'event') {
+      listener.onEvent(item.event);
+      return;
+    }
+    if (item.type === 'error') {
+      report(fromPostedError(item.error, operation));
+      return;
+    }
     logged = undefined;
     listener.onGap();
   };

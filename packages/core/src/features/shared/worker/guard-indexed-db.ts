@@ -45,7 +45,10 @@ function holdOpen(transaction: IDBTransaction, until: Promise<void>, signal: Abo
   let isHeld = true;
   void until.then(() => (isHeld = false));
   const poll = (): void => {
-    if (signal.aborted) return transaction.abort();
+    if (signal.aborted) {
+      transaction.abort();
+      return;
+    }
     if (!isHeld) return;
     const request = store.count(0);
     request.onsuccess = poll;

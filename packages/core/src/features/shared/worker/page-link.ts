@@ -16,12 +16,18 @@ export class PageLink {
   #latest: { readonly value: unknown } | undefined;
 
   readonly publish = (value: unknown): void => {
-    if (!this.#backlog.isFull) return this.#write('publish', value);
+    if (!this.#backlog.isFull) {
+      this.#write('publish', value);
+      return;
+    }
     this.#latest = { value: copyOf('publish', value) };
   };
 
   readonly emit = (event: unknown): void => {
-    if (!this.#backlog.isFull) return this.#write('emit', event);
+    if (!this.#backlog.isFull) {
+      this.#write('emit', event);
+      return;
+    }
     copyOf('emit', event);
     this.#hasDropped = true;
   };

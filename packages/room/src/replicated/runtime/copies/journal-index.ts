@@ -181,7 +181,10 @@ export class CopiesIndex {
       await journal.read();
       // Parsing takes a while, during which the room may have been opened again.
       await journal.read();
-      if (journal.isExpired) return await this.delete(key);
+      if (journal.isExpired) {
+        await this.delete(key);
+        return;
+      }
       await journal.tidy();
       await this.reschedule(journal);
     } catch (error) {

@@ -45,14 +45,18 @@ export function handleData(
   const last = received.get(channel) ?? base;
   if (sequence <= last) return;
   if (!received.has(channel) && received.size >= MAX_CHANNELS) {
-    return violation(view, link.peer, 'M11', `more than ${MAX_CHANNELS} channels`);
+    violation(view, link.peer, 'M11', `more than ${MAX_CHANNELS} channels`);
+    return;
   }
   received.set(channel, sequence);
   const missed = sequence - last - 1;
   if (missed > 0) emit(view, { type: 'gap', channel, from, missed });
   const newerLeader = epoch > 0 && epoch < epochOf(view) && leaderRecord(view);
   const isRelayed = isIndirect(link);
-  if (!newerLeader) return emit(view, { type: 'message', channel, from, data, epoch, isRelayed });
+  if (!newerLeader) {
+    emit(view, { type: 'message', channel, from, data, epoch, isRelayed });
+    return;
+  }
   // Inform the stale sender of the current leader (X1).
   post(view, sender.instance, asMessage(newerLeader));
   emit(view, { type: 'stale', channel, from, epoch });

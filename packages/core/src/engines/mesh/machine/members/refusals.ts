@@ -73,7 +73,8 @@ export function handleRival(view: View, member: Entry, rival: MemberRecord): voi
 export function vouch(view: View, member: Entry, rival: MemberRecord): void {
   if (member.duplicate !== rival.instance) {
     // A live rival refutes this, which makes it contact this node directly.
-    return post(view, rival.instance, accusationOf(rival));
+    post(view, rival.instance, accusationOf(rival));
+    return;
   }
   replace(view, member.record, rival);
   refuseInstance(view, member.record);

@@ -68,7 +68,10 @@ const flatConfig = /* @__PURE__ */ fields<Omit<VoterConfig, 'returning'>>({
 
 export const config: Field<VoterConfig> = {
   write: ({ returning, ...rest }) => {
-    if (!returning) return flatConfig.write(rest);
+    if (!returning) {
+      flatConfig.write(rest);
+      return;
+    }
     const vacant = returning.map((id) => ({ id, storageId: '' }));
     flatConfig.write({ ...rest, voters: sortVoters([...rest.voters, ...vacant]) });
   },

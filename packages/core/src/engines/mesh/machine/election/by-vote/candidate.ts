@@ -78,12 +78,16 @@ export class CandidateRole {
   #pollCampaign(campaign: Campaign, now: number): void {
     const { view, messages, durable, asFollower } = this.#parts;
     const { request, tally } = campaign;
-    if (request.isPreVote && tally === 'won') return this.#requestVotes(false);
+    if (request.isPreVote && tally === 'won') {
+      this.#requestVotes(false);
+      return;
+    }
     if (tally === 'lost' || now >= campaign.until) {
       this.#campaign = null;
       durable.stepDown();
       asFollower.failed();
-      return wake(view);
+      wake(view);
+      return;
     }
     for (const { id } of campaign.due(now)) messages.sendTo(id, request);
     wake(view, campaign.poll());

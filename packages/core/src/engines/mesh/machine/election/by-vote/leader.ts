@@ -168,7 +168,10 @@ export class LeaderRole {
     if (now >= term.heartbeatAt && !voterState.isStoring)
       this.#sendHeartbeat(voterState, config, term);
     if (!term.isAnnounced && this.#leaseUntil > now) this.#announce(voterState, term);
-    if (now >= term.endsAt) return this.#parts.endTerm('quorum-lost');
+    if (now >= term.endsAt) {
+      this.#parts.endTerm('quorum-lost');
+      return;
+    }
     if (term.isAnnounced) term.changes.poll(voterState, config, offer.to !== null);
     this.#handOverIfUnfit(term);
     if (!voterState.isStoring) wake(view, term.heartbeatAt);

@@ -43,7 +43,10 @@ export class OutageReporter {
 
   poll(hasLeader: boolean): void {
     const { view } = this.#parts;
-    if (this.#hasOwnFault) return this.postpone();
+    if (this.#hasOwnFault) {
+      this.postpone();
+      return;
+    }
     if (!hasLeader && view.now < this.#checkAt) return;
     this.postpone();
     const message = hasLeader ? '' : this.#explain();
