@@ -60,8 +60,9 @@ export class Attempt {
     if (this.endedAtMs > 0 || route !== this.route || signal.attempt !== id) return;
     if (signal.from !== other || signal.to !== self || signal.seq <= this.#highestSeq) return;
     this.#highestSeq = signal.seq;
-    if (signal.kind === 'ice') this.#takeCandidates(signal.candidates);
-    else if (signal.kind === (isOffer ? 'answer' : 'offer') && !this.#isDescribed) {
+    if (signal.kind === 'ice') {
+      this.#takeCandidates(signal.candidates);
+    } else if (signal.kind === (isOffer ? 'answer' : 'offer') && !this.#isDescribed) {
       this.#isDescribed = true;
       this.link.signal({ type: signal.kind, sdp: signal.sdp });
     }

@@ -12,15 +12,19 @@ export interface IceReport {
 
 /** Explains why ICE has found no path, and what to do. Never quotes a server's credentials. */
 export function diagnose({ servers, candidateTypes, isTurnRejected }: IceReport): string {
-  if (candidateTypes.has('relay'))
+  if (candidateTypes.has('relay')) {
     return "the TURN server accepted this node, but relays nothing. Check its external address and its relay ports, and the peer's faults";
+  }
   if (isTurnRejected) return TURN_REJECTED;
-  if (hasTurnServer(servers))
+  if (hasTurnServer(servers)) {
     return "the TURN server provided no relay. Check the TURN server's address, credentials and open ports";
-  if (servers.length === 0)
+  }
+  if (servers.length === 0) {
     return 'no STUN or TURN server is configured, so peers must be on one network, and browsers also need it to allow multicast (mDNS). See iceServers';
-  if (!candidateTypes.has('srflx'))
+  }
+  if (!candidateTypes.has('srflx')) {
     return `the STUN server did not answer, so this network may block UDP. ${ADD_TURN}`;
+  }
   return `there is no direct route between the two networks. ${ADD_TURN}`;
 }
 

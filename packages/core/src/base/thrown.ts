@@ -69,8 +69,9 @@ export function deserializeThrown(thrown: Thrown): unknown {
   const define = (key: string, value: unknown, enumerable: boolean) =>
     Object.defineProperty(error, key, { value, enumerable, writable: true, configurable: true });
   if (error.name !== thrown.name) define('name', String(thrown.name), false);
-  for (const [key, value, isEnumerable] of thrown.fields)
+  for (const [key, value, isEnumerable] of thrown.fields) {
     define(key, deserializeThrown(value), isEnumerable);
+  }
   return error;
 }
 

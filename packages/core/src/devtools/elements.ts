@@ -38,8 +38,9 @@ export class Table {
     while (body.rows.length > shown.length) body.deleteRow(-1);
     for (const [index, texts] of shown.entries()) {
       const row = body.rows[index] ?? body.insertRow();
-      for (const [column, text] of texts.entries())
+      for (const [column, text] of texts.entries()) {
         setText(row.cells[column] ?? row.insertCell(), text);
+      }
     }
   }
 }

@@ -23,8 +23,9 @@ export class EventQueue<E extends object> {
   flush(): void {
     if (this.#isHeld || this.#events.length === 0) return;
     this.hold(() => {
-      for (let event = this.#events.shift(); event; event = this.#events.shift())
+      for (let event = this.#events.shift(); event; event = this.#events.shift()) {
         this.#deliver(event);
+      }
     });
   }
 

@@ -18,8 +18,9 @@ export function plainMeta(meta: unknown, operation: string): unknown {
       },
     );
   }
-  if (json === undefined)
+  if (json === undefined) {
     throw new TypeError(`${operation}: meta must be JSON, got ${formatValue(meta)}`);
+  }
   const sizeBytes = byteLength(json);
   if (sizeBytes > MAX_META_BYTES) {
     throw new RangeError(

@@ -41,8 +41,9 @@ function checkedJournal(key: string, open: (key: string) => Journal): Journal {
 }
 
 function checkEntry(name: string, entry: string): void {
-  if (typeof entry !== 'string')
+  if (typeof entry !== 'string') {
     throw new TypeError(`${name} must be a string, got ${typeof entry}`);
+  }
   if (entry.length <= MAX_ENTRY_LENGTH) return;
   throw new RangeError(
     `${name} must be at most ${MAX_ENTRY_LENGTH} characters long, got ${entry.length}`,

@@ -75,8 +75,9 @@ export class DurableObjectJournal implements Journal {
 
   async #readUnread(values: Entries, { id, first, last }: Head): Promise<string[]> {
     const entries: string[] = [];
-    for (let position = Math.max(first, this.#cursor + 1); position <= last; position += 1)
+    for (let position = Math.max(first, this.#cursor + 1); position <= last; position += 1) {
       entries.push(await this.#getEntry(values, position));
+    }
     this.#id = id;
     this.#cursor = last;
     return entries;

@@ -105,8 +105,9 @@ export class FileJournal implements Journal {
       );
       if (this.#cursor && !scan) throw new Error(`${this.#path} was deleted`);
       // A writer may have crashed between its rename and its sync.
-      if (!scan || scan.end.header.generation !== this.#cursor?.header.generation)
+      if (!scan || scan.end.header.generation !== this.#cursor?.header.generation) {
         await syncFolder(this.#place);
+      }
       return work(scan);
     });
   }
@@ -150,8 +151,9 @@ export class FileJournal implements Journal {
       await this.#truncate(end.offset).catch(() => undefined);
       throw error;
     });
-    if (size !== end.offset + line.length)
+    if (size !== end.offset + line.length) {
       throw new Error(`another process wrote to ${this.#path}. Give each node its own file.`);
+    }
     this.#cursor = { ...end, position: end.position + 1, offset: size };
   }
 

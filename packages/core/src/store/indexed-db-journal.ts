@@ -130,8 +130,9 @@ class IndexedDbJournal implements Journal {
       await untilCommitted(transaction);
     } catch (error) {
       // If the recount fails too, the refused write is still the error to report.
-      if (Object(error).name === 'QuotaExceededError')
+      if (Object(error).name === 'QuotaExceededError') {
         await recountUsage(database).catch(() => undefined);
+      }
       throw error;
     }
     // A request can fail too late to abort a transaction that was committed explicitly.
@@ -156,9 +157,11 @@ function entriesOf(rows: readonly unknown[]): string[] {
   let entries: string[] = [];
   for (const row of rows) {
     const { snapshot } = Object(row);
-    if (typeof row === 'string') entries.push(row);
-    else if (typeof snapshot === 'string') entries = [snapshot];
-    else {
+    if (typeof row === 'string') {
+      entries.push(row);
+    } else if (typeof snapshot === 'string') {
+      entries = [snapshot];
+    } else {
       const message = 'An IndexedDB journal entry is not a string; it was left untouched.';
       throw new DoyenError('storage-corrupt', message);
     }

@@ -26,8 +26,9 @@ export async function decodeLines(bytes: Uint8Array<ArrayBuffer>): Promise<Decod
     const rest = bytes.subarray(length);
     const prefix = decoder.decode(rest.subarray(0, PREFIX_BYTES));
     const body = rest.subarray(PREFIX_BYTES, rest.indexOf(NEWLINE) + 1);
-    if (prefix !== (await prefixOf(body)))
+    if (prefix !== (await prefixOf(body))) {
       return { texts, length, isDamaged: !isTorn(rest, prefix) };
+    }
     texts.push(JSON.parse(decoder.decode(body)));
     length += PREFIX_BYTES + body.length;
   }

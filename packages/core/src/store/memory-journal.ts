@@ -18,9 +18,11 @@ export class MemoryJournals {
     let cursor = 0;
     const use = <T>(kind: 'read' | 'write', operation: () => T): Promise<T> =>
       disk(kind, () => {
-        if (cursor === 0) log = this.logs.get(key) ?? { entries: [] };
-        else if (log !== this.logs.get(key))
+        if (cursor === 0) {
+          log = this.logs.get(key) ?? { entries: [] };
+        } else if (log !== this.logs.get(key)) {
           throw new DoyenError('storage-failed', `The journal ${JSON.stringify(key)} was deleted.`);
+        }
         return operation();
       });
     const unread = () => log.entries.filter(({ position }) => position > cursor);

@@ -70,8 +70,9 @@ class MemoryTransport implements Transport {
   }
 
   start(handler: TransportHandler, options: TransportStartOptions): void {
-    if (this.#isStarted)
+    if (this.#isStarted) {
       throw new TypeError('memory(): already started. Create one transport per node.');
+    }
     this.#isStarted = true;
     if (options.signal.aborted) return;
     this.#handler = handler;

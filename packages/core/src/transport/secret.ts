@@ -28,8 +28,9 @@ export function checkSecret(secret: unknown, operation: string): void {
   }
   const expected = `${operation}: secret must be 32 random bytes from createSecret()`;
   if (typeof secret !== 'string') throw new TypeError(`${expected}, got ${formatValue(secret)}`);
-  if (secret.length !== SECRET_LENGTH || !/^[\w-]+$/.test(secret))
+  if (secret.length !== SECRET_LENGTH || !/^[\w-]+$/.test(secret)) {
     throw new RangeError(`${expected}, got ${describeMalformed(secret)}`);
+  }
   if (!isRandom(secret)) throw new RangeError(`${expected}, got a guessable string`);
 }
 

@@ -77,8 +77,9 @@ export function openPresence<Value>(
 ): Presence<Value> {
   const known = node.features.find(PRESENCE_CHANNEL) as NodePresence | undefined;
   const presence = known ?? node.features.add(new NodePresence(node.featureHost, user));
-  if (initial !== undefined)
+  if (initial !== undefined) {
     presence.update({ ...toValue(initial, 'joinRoom()'), ...presence.value });
+  }
   return presence as unknown as Presence<Value>;
 }
 
@@ -145,10 +146,12 @@ class NodePresence extends EventTarget implements Feature {
       event.type === 'membersuspect' ||
       event.type === 'memberleave' ||
       event.type === 'linkchange'
-    )
+    ) {
       this.#publisher.forget(event.member);
-    if (event.type === 'memberleave' && event.reason !== 'evicted')
+    }
+    if (event.type === 'memberleave' && event.reason !== 'evicted') {
       this.#dropSender(event.member.instance);
+    }
     if (members === this.#members && !hasEnded(state)) return;
     this.#members = members;
     this.#trimSenders();
@@ -238,8 +241,9 @@ class NodePresence extends EventTarget implements Feature {
     const limit = members.length + MAX_EVICTED_PRESENCES;
     if (this.#senders.size <= limit) return;
     const instances = new Set(members.map(({ instance }) => instance));
-    for (const instance of this.#senders.keys())
+    for (const instance of this.#senders.keys()) {
       if (this.#senders.size > limit && !instances.has(instance)) this.#dropSender(instance);
+    }
   }
 
   #dropSender(instance: string): void {

@@ -53,8 +53,9 @@ export class Publisher {
   onAcknowledged({ instance }: Member, requestId: number): void {
     const askedAt = this.#recipients.get(instance)?.onAcknowledged(requestId);
     if (askedAt === undefined) return;
-    if (askedAt > this.#newestReply.askedAt)
+    if (askedAt > this.#newestReply.askedAt) {
       this.#newestReply = { askedAt, rttMs: this.#engine.platform.now() - askedAt };
+    }
     this.schedule();
   }
 
@@ -124,8 +125,9 @@ export class Publisher {
         return;
       }
       const latest = this.#updatesFor(member, hub, instances);
-      if (recipient.dueAt(latest) <= now)
+      if (recipient.dueAt(latest) <= now) {
         this.#sendFrame(member, recipient.takeFrame(latest, now, ++this.#requestCount), hub);
+      }
       dueAt = Math.min(dueAt, recipient.dueAt(latest));
     }
     if (dueAt < Infinity) this.schedule(dueAt);
@@ -142,8 +144,9 @@ export class Publisher {
     // A former hub would greet every latecomer with a stale value.
     if (before && !isSameHub) send(this.#engine, before.hub, { type: 'withdraw' });
     // The hub may have acknowledged the value already, but not that more pages now depend on it.
-    if (route && !(isSameHub && before?.except.every((instance) => linked.includes(instance))))
+    if (route && !(isSameHub && before?.except.every((instance) => linked.includes(instance)))) {
       this.#recipients.delete(route.hub.instance);
+    }
   }
 
   #updatesFor(member: Member, hub: Member | undefined, instances: ReadonlySet<string>): Update[] {

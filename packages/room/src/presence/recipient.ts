@@ -52,8 +52,9 @@ export class Recipient {
     const request = this.#unanswered.find(({ id }) => id === requestId);
     if (!request) return undefined;
     this.#unanswered = this.#unanswered.filter(({ id }) => id > requestId);
-    for (const [instance, version] of request.versions)
+    for (const [instance, version] of request.versions) {
       if (this.#sent.has(instance)) this.#acknowledged.set(instance, version);
+    }
     return request.askedAt;
   }
 

@@ -50,8 +50,9 @@ export class Mistakes {
 
   /** Runs in the caller's page, because the console of the host may be on another device. */
   checkResult(action: string, result: unknown, value: unknown, changeCount: number): void {
-    if (this.countChanges(value) !== changeCount || !isNextState(result as Json, value as Json))
+    if (this.countChanges(value) !== changeCount || !isNextState(result as Json, value as Json)) {
       return;
+    }
     this.#warn(
       `${this.#name}.${action}() returned a new state, but changed nothing. A result only goes to the caller. Unless this action only reads, modify the draft instead, as in Object.assign(draft, next).`,
     );
@@ -67,12 +68,13 @@ export class Mistakes {
 /** An action that returns the state as it is, or a filtered or mapped list, is a read. */
 function isNextState(result: Json, state: Json): boolean {
   if (equalityDeep(result, state)) return false;
-  if (!Array.isArray(state))
+  if (!Array.isArray(state)) {
     return (
       isObject(result) &&
       Object.keys(Object(state)).length > 0 &&
       missingFields(result, state).length === 0
     );
+  }
   if (!Array.isArray(result) || result.length <= state.length) return false;
   return state.length === 0 || result.some((item) => equalityDeep(item, state[0]));
 }

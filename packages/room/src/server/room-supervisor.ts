@@ -130,12 +130,14 @@ export class RoomSupervisor {
   }
 
   removeMembers(user: string | undefined): void {
-    for (const visitor of this.#visitorsAt('admitted'))
+    for (const visitor of this.#visitorsAt('admitted')) {
       if (user === undefined || visitor.user === user) visitor.close(CLOSE.removed, 'removed');
+    }
     // A running `authorize` may have read the user's permission before the application revoked it.
     // Make those visitors reconnect, so that they are checked again.
-    for (const visitor of this.#visitorsAt('authorizing'))
+    for (const visitor of this.#visitorsAt('authorizing')) {
       visitor.close(CLOSE.expired, 'access changed');
+    }
   }
 
   /** Removes everyone and gives up the room, so that another instance can delete it. */
@@ -287,8 +289,9 @@ export class RoomSupervisor {
    */
   #restartIdleTimer(): void {
     clearTimeout(this.#idleTimer);
-    if (this.#member && (this.#member.isAlone || this.#visitorsAt('admitted').length === 0))
+    if (this.#member && (this.#member.isAlone || this.#visitorsAt('admitted').length === 0)) {
       this.#idleTimer = setTimeout(() => this.#stop('idle', LAST_CHANGE_MS), IDLE_MS);
+    }
   }
 
   /**

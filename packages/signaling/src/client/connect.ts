@@ -52,12 +52,14 @@ const RULES: Rules<SignalingOptions> = {
 export function connectSignaling(options: SignalingOptions): SignalingClient {
   checkRequired(RULES, options, ['url', 'room'], 'connectSignaling()');
   const metaBytes = byteLength(options.meta ?? '');
-  if (metaBytes > MAX_META_BYTES)
+  if (metaBytes > MAX_META_BYTES) {
     throw new RangeError(`meta must be at most ${MAX_META_BYTES} bytes, got ${metaBytes}`);
-  if (!options.WebSocket && !globalThis.WebSocket)
+  }
+  if (!options.WebSocket && !globalThis.WebSocket) {
     throw new TypeError(
       'connectSignaling(): WebSocket is not available. Pass the WebSocket option, for example from the ws package.',
     );
+  }
   const client = new SignalingClient(options);
   if (options.signal) closeOnAbort(client, options.signal);
   return client;
@@ -67,8 +69,9 @@ function closeOnAbort(client: SignalingClient, signal: AbortSignal): void {
   const close = () => client.close();
   signal.addEventListener('abort', close);
   client.addEventListener('statechange', () => {
-    if (client.state === 'closed' || client.state === 'failed')
+    if (client.state === 'closed' || client.state === 'failed') {
       signal.removeEventListener('abort', close);
+    }
   });
   if (signal.aborted) close();
 }

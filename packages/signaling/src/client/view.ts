@@ -19,8 +19,9 @@ export class View {
   apply(change: Change): Event | undefined {
     const { type, peer } = change;
     const known = this.#peers.get(peer);
-    if (type === 'left')
+    if (type === 'left') {
       return this.#peers.delete(peer) ? new LeftEvent(peer, change.reason) : undefined;
+    }
     const isAway = type === 'away';
     const hasChanged =
       type === 'joined'

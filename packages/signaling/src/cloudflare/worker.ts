@@ -88,8 +88,9 @@ export async function removeMembers(
     body: JSON.stringify(selector),
   });
   const { ok } = await rooms.get(rooms.idFromName(who.roomId)).fetch(request);
-  if (!ok)
+  if (!ok) {
     throw new TypeError(
       "removeMembers(): rooms is not bound to a signalingRoom(). For a durableRoom(), import removeMembers from '@doyen/room/cloudflare'.",
     );
+  }
 }

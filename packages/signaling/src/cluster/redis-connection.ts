@@ -15,8 +15,9 @@ export async function connectRedis(url: string): Promise<Backplane> {
   });
   client.on('error', (error: NodeJS.ErrnoException) => {
     // If the host name resolves to several addresses, the error has a code but no message.
-    if (!isOutageReported)
+    if (!isOutageReported) {
       console.error(`doyen-signaling: waiting for Redis: ${error.message || error.code}`);
+    }
     isOutageReported = true;
   });
   await client.connect();

@@ -53,8 +53,9 @@ export class Removals {
     for (const [request, removal] of this.#pending) {
       removal.heartbeats += 1;
       if (this.#settle(request, removal)) continue;
-      for (const instance of this.#unconfirmed(removal))
+      for (const instance of this.#unconfirmed(removal)) {
         this.#owner.send(instance, request, removal.who);
+      }
     }
   }
 
@@ -72,15 +73,18 @@ export class Removals {
   #settle(request: number, removal: PendingRemoval): boolean {
     const { length } = this.#unconfirmed(removal);
     const problem = this.#owner.problem();
-    if (length === 0 && problem === undefined) removal.resolve();
-    else if (removal.heartbeats > MAX_REMOVAL_HEARTBEATS) {
+    if (length === 0 && problem === undefined) {
+      removal.resolve();
+    } else if (removal.heartbeats > MAX_REMOVAL_HEARTBEATS) {
       const reason = problem ?? `${length} of the instances did not confirm it`;
       removal.reject(
         new Error(
           `remove() timed out after ${MAX_REMOVAL_HEARTBEATS} s: ${reason}. The member may still be connected, so call remove() again.`,
         ),
       );
-    } else return false;
+    } else {
+      return false;
+    }
     this.#pending.delete(request);
     return true;
   }

@@ -141,8 +141,9 @@ export class SharedHub<C extends object> {
     { code, reason, now }: { code: number; reason: string; now: number },
   ): Effect<C>[] {
     const client = this.#clients.get(socket);
-    if (client?.owner === LOCAL)
+    if (client?.owner === LOCAL) {
       return this.#route(this.#hub.refuse(socket, { code, reason, now }));
+    }
     if (client === undefined) return [];
     this.#clients.delete(socket);
     this.#withdraw(client, { code, reason });
@@ -186,8 +187,9 @@ export class SharedHub<C extends object> {
     this.#left = this.#instances.leave();
     // Skip remote sockets: their instances move them to the next owner.
     const effects: Effect<C>[] = this.#hub.shutdown(spreadMs).filter(isOwn);
-    for (const { socket, owner } of this.#clients.values())
+    for (const { socket, owner } of this.#clients.values()) {
       if (owner !== LOCAL) effects.push(...requestReconnect(socket, spreadMs));
+    }
     this.#clients.clear();
     return effects;
   }
@@ -224,18 +226,20 @@ export class SharedHub<C extends object> {
     const welcomed: C[] = [];
     for (const client of [...this.#clients.values()]) {
       if (!this.#isMisplaced(client)) continue;
-      if (client.isGreeted) welcomed.push(client.socket);
-      else {
+      if (client.isGreeted) {
+        welcomed.push(client.socket);
+      } else {
         this.#withdraw(client, { code: CLOSE.restart });
         effects.push(...this.#assignOwner(client, now));
       }
     }
     const spreadMs = spreadMsOf(welcomed.length);
-    for (const socket of welcomed)
+    for (const socket of welcomed) {
       effects.push(
         ...this.close(socket, CLOSE.restart, now),
         ...requestReconnect(socket, spreadMs),
       );
+    }
     return effects;
   }
 
@@ -253,18 +257,22 @@ export class SharedHub<C extends object> {
     why: { readonly code: number; readonly reason?: string },
   ): void {
     this.#numbered.delete(socket);
-    if (owner !== undefined && owner !== LOCAL)
+    if (owner !== undefined && owner !== LOCAL) {
       this.#instances.send(owner, { type: 'closed', socket, ...why });
+    }
   }
 
   /** Returns the effects for local sockets and forwards the rest. */
   #route(effects: readonly Effect<C | string>[]): Effect<C>[] {
     const own: Effect<C>[] = [];
     for (const effect of effects) {
-      if (isOwn(effect)) own.push(effect);
-      else if (effect.type === 'send' && effect.signal && this.#instances.isBusy)
+      if (isOwn(effect)) {
+        own.push(effect);
+      } else if (effect.type === 'send' && effect.signal && this.#instances.isBusy) {
         own.push(...this.#route(this.#hub.unsent(effect.socket, effect.signal)));
-      else this.#remoteSockets.forward(effect as Effect<string>);
+      } else {
+        this.#remoteSockets.forward(effect as Effect<string>);
+      }
       if (isOwn(effect) && effect.type === 'close') this.#clients.delete(effect.socket);
     }
     return own;

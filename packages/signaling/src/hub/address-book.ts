@@ -87,8 +87,9 @@ export class AddressBook<C> {
   /** The time by which every currently idle address will have expired. */
   get idleExpiresAt(): number {
     let at = 0;
-    for (const { joins, failures, failedAt } of this.#idle.values())
+    for (const { joins, failures, failedAt } of this.#idle.values()) {
       at = Math.max(at, joins.fullAt, failures === 0 ? 0 : failedAt + FAILURE_MEMORY_MS);
+    }
     return at;
   }
 
@@ -127,8 +128,9 @@ export class AddressBook<C> {
   #store(address: string, record: AddressRecord<C>): void {
     const isBusy = record.sockets.size > 0;
     this.#idle.delete(address);
-    if (isBusy) this.#busy.set(address, record);
-    else {
+    if (isBusy) {
+      this.#busy.set(address, record);
+    } else {
       this.#busy.delete(address);
       this.#idle.set(address, record);
     }

@@ -93,21 +93,25 @@ export function resolveLimits(given: Partial<SignalingLimits> = {}): SignalingLi
   const maxPeers = given.maxRoomPeers ?? DEFAULT_LIMITS.maxRoomPeers;
   const limits: Record<string, number> = { ...DEFAULT_LIMITS, messagesBurst: 8 * maxPeers };
   for (const [name, value] of Object.entries(given)) {
-    if (!isLimit(name))
+    if (!isLimit(name)) {
       throw new TypeError(
         `unknown option "limits.${name}". Valid limits: ${Object.keys(DEFAULT_LIMITS).join(', ')}.`,
       );
+    }
     if (value === undefined) continue;
-    if (typeof value !== 'number')
+    if (typeof value !== 'number') {
       throw new TypeError(`limits.${name} must be a number, got ${formatValue(value)}`);
-    if (!Number.isSafeInteger(value) || value < 1)
+    }
+    if (!Number.isSafeInteger(value) || value < 1) {
       throw new RangeError(`limits.${name} must be a positive integer, got ${value}`);
+    }
     limits[name] = value;
   }
   const resolved = limits as unknown as SignalingLimits;
-  if (resolved.idleTimeoutMs <= resolved.heartbeatMs)
+  if (resolved.idleTimeoutMs <= resolved.heartbeatMs) {
     throw new RangeError(
       `limits.idleTimeoutMs must be more than heartbeatMs (${resolved.heartbeatMs}), got ${resolved.idleTimeoutMs}`,
     );
+  }
   return Object.freeze(resolved);
 }

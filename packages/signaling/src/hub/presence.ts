@@ -103,8 +103,9 @@ export class HubPresence<C> {
     // The new token may be lost in transit, so the old one stays valid until the client sends a
     // message.
     member.formerDigest = digest;
-    if (this.#away.delete(member))
+    if (this.#away.delete(member)) {
       this.#broadcast(member, (seq) => ({ type: 'back', peer: member.peer, seq }));
+    }
     return { member, replaced };
   }
 

@@ -62,8 +62,9 @@ export class Sockets<C> {
    * same address are skipped, so opening more gains nothing.
    */
   evictionCandidate(address: string): Connection<C> | undefined {
-    for (const connection of this.#pending)
+    for (const connection of this.#pending) {
       if (connection.phase !== 'authorizing' && connection.address !== address) return connection;
+    }
     return undefined;
   }
 

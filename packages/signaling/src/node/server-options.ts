@@ -72,10 +72,11 @@ export function checkServerOptions(given: SignalingServerOptions): void {
   const { expected, isMet: isNamespace } = NAMESPACE;
   const { backplane } = given;
   // Catches a raw broker client, whose methods have the same names but different parameters.
-  if (backplane !== undefined && !isNamespace(backplane.namespace))
+  if (backplane !== undefined && !isNamespace(backplane.namespace)) {
     throw new TypeError(
       `backplane.namespace must be ${expected}, got ${formatValue(backplane.namespace)}. Wrap a broker client in redisBackplane() or natsBackplane()`,
     );
+  }
 }
 
 /** @throws TypeError or RangeError naming the option. */

@@ -170,8 +170,9 @@ export class AwarenessSync {
  */
 function clientOf(update: Uint8Array): number {
   const decoder = decoding.createDecoder(update);
-  if (decoding.readVarUint(decoder) !== 1)
+  if (decoding.readVarUint(decoder) !== 1) {
     throw new Error('expected the state of exactly one client');
+  }
   const client = decoding.readVarUint(decoder);
   decoding.readVarUint(decoder);
   const state: unknown = JSON.parse(decoding.readVarString(decoder));

@@ -122,8 +122,9 @@ export class Connection implements RoutedConnection {
    * removes only the cursors that it first saw on this connection, and not those that moved here.
    */
   removeAllCursors(): void {
-    for (const { cursorRemovals } of this.#sessions.values())
+    for (const { cursorRemovals } of this.#sessions.values()) {
       for (const cursorRemoval of cursorRemovals.values()) this.write(cursorRemoval);
+    }
   }
 
   fromClient(client: Client, frame: Frame, cursorRemoval: Uint8Array | null): void {
@@ -162,7 +163,9 @@ export class Connection implements RoutedConnection {
     if (this.state === 'connecting') {
       this.#queue.push(frame);
       this.#queuedBytes += frame.length;
-    } else if (socket.readyState === socket.OPEN) socket.send(frame as Uint8Array<ArrayBuffer>);
+    } else if (socket.readyState === socket.OPEN) {
+      socket.send(frame as Uint8Array<ArrayBuffer>);
+    }
   }
 
   deliver(client: Client, frame: Frame): void {

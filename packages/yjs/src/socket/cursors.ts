@@ -75,10 +75,14 @@ export class Cursors {
         // When a connection closes, the server removes the cursors that it first saw there, even if
         // they have moved. The provider reacts by raising its clock, but in Hocuspocus 4 it does
         // not tell the server, so the cursor would stay invisible unless it is announced here.
-        if (state === REMOVED && own.state !== REMOVED && clock >= own.clock)
+        if (state === REMOVED && own.state !== REMOVED && clock >= own.clock) {
           this.#output.toServer(this.#frameOf(address, [{ ...own, clock: clock + 1 }]));
-      } else if (state === REMOVED) document.others.delete(id);
-      else document.others.set(id, clock);
+        }
+      } else if (state === REMOVED) {
+        document.others.delete(id);
+      } else {
+        document.others.set(id, clock);
+      }
     }
   }
 
@@ -98,8 +102,9 @@ export class Cursors {
       this.#output.toProvider(this.#removalOf(address, [own]));
       // y-websocket has announced the new clock by now, which replaces `document.own`. A provider
       // that is derived from it may not have, so announce the clock on its behalf.
-      if (document.own === own)
+      if (document.own === own) {
         this.#output.toServer(this.#frameOf(address, [{ ...own, clock: own.clock + 1 }]));
+      }
     }
   }
 

@@ -160,8 +160,9 @@ export class Multiplexer {
       this.#moveTo(connection, (client) => !client.isSynced || connection.clients.includes(client)),
     onSync: (connection) => this.#moveTo(connection, () => true),
     onClose: (connection, closure) => {
-      for (const client of connection.clients)
+      for (const client of connection.clients) {
         client.evict({ type: 'close', ...connection.closureFor(client, closure) });
+      }
     },
     renew: (client, frame) => {
       const connection = this.#connect(client);
@@ -173,11 +174,12 @@ export class Multiplexer {
   /** Moves the clients that `shouldMove` selects from all older open connections to this one. */
   #moveTo(connection: Connection, shouldMove: (client: Client) => boolean): void {
     const older = this.#connections.slice(0, this.#connections.indexOf(connection));
-    for (const previous of older.filter(({ state }) => state === 'open'))
+    for (const previous of older.filter(({ state }) => state === 'open')) {
       for (const client of previous.clients.filter(shouldMove)) {
         connection.add(client, { isMoved: true });
         previous.release(client);
       }
+    }
   }
 
   #remove(client: Client): void {

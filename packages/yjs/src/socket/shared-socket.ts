@@ -136,13 +136,15 @@ function checkArguments(name: string, options: Options): Protocol {
       `sharedSocket(): ${problem}. Call it as ${example}, with user: null in an app without logins.`,
     );
   };
-  if (!protocol)
+  if (!protocol) {
     return fail(`the protocol must be 'y-websocket' or 'hocuspocus', got ${formatValue(name)}`);
+  }
   const { user, node } = options ?? {};
   if (user === undefined && node === undefined) fail('user is required');
   if (user !== undefined && node !== undefined) fail('pass user or node, but not both');
-  if (node !== undefined && protocol !== Y_WEBSOCKET)
+  if (node !== undefined && protocol !== Y_WEBSOCKET) {
     fail("node works only with 'y-websocket', because Hocuspocus authorizes each user");
+  }
   checkOptions(RULES, options, 'sharedSocket()');
   return protocol;
 }

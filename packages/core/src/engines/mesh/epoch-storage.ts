@@ -37,8 +37,9 @@ export class EpochStorage {
   async #read(): Promise<void> {
     const epoch = decodeEpoch(await this.#record.read(this.#onOutage));
     this.#driver.input((machine) => {
-      if (epoch > 0 && machine.checkEpoch(epoch, 'this node does not start above it'))
+      if (epoch > 0 && machine.checkEpoch(epoch, 'this node does not start above it')) {
         this.#stored = epoch;
+      }
       durableOf(machine).restore(this.#stored);
     });
   }
@@ -50,7 +51,9 @@ export class EpochStorage {
       if (await this.#record.write(new TextEncoder().encode(String(epoch)), this.#onOutage)) {
         this.#driver.input((machine) => durableOf(machine).stored(epoch));
         this.#stored = epoch;
-      } else await this.#read();
+      } else {
+        await this.#read();
+      }
     }
     this.#isWriting = false;
   }

@@ -20,8 +20,9 @@ export function checkedTiebreaker(
       // `Date.now()` passes the check above. A growing room can change `nodeCount` this often.
       consecutiveChanges = reading?.createdAt === lastCreatedAt ? 0 : consecutiveChanges + 1;
       lastCreatedAt = reading?.createdAt;
-      if (consecutiveChanges > MAX_CONSECUTIVE_CHANGES)
+      if (consecutiveChanges > MAX_CONSECUTIVE_CHANGES) {
         throw new Error(`createdAt changes on every heartbeat, most recently to ${lastCreatedAt}`);
+      }
       return reading;
     } catch (error) {
       if (!isReported) {

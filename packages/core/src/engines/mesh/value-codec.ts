@@ -80,8 +80,9 @@ function revive(value: unknown): unknown {
   // Copy the view, or it would keep the whole message in memory.
   if (value instanceof Uint8Array) return value.slice();
   if (Array.isArray(value)) return value.map(revive);
-  if (Object.getPrototypeOf(value) !== Object.prototype)
+  if (Object.getPrototypeOf(value) !== Object.prototype) {
     throw new TypeError('Malformed value: unexpected prototype.');
+  }
   if (!Object.hasOwn(value, TYPE)) {
     return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, revive(part)]));
   }

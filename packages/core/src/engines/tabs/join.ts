@@ -45,11 +45,12 @@ export async function join(options: JoinTabsOptions): Promise<DoyenNode> {
   // Otherwise a prerendered page would learn of an invalid `meta` only once it is shown.
   plainMeta(options.meta, 'join()');
   if (testDouble.join) return testDouble.join(options);
-  if (!isBrowser())
+  if (!isBrowser()) {
     throw new DoyenError(
       'unsupported',
       'join() from @doyen/core/tabs requires a browser. Do not call it during server rendering. In tests, use fakeTabs().',
     );
+  }
 
   const locks = webLocks();
   await afterPrerendering(options.signal);

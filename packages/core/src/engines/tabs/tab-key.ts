@@ -46,8 +46,9 @@ async function acquireKey(name: string): Promise<string> {
   }
   const key = randomKey();
   // Lock the key before storing it, or a duplicated tab could lock it first.
-  if (!(await tryLock(name, locks, `${entry}/${key}`, GRANT_MS)))
+  if (!(await tryLock(name, locks, `${entry}/${key}`, GRANT_MS))) {
     throw unsupported('no Web Lock was granted');
+  }
   storage.setItem(entry, key);
   return key;
 }

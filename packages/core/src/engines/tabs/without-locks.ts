@@ -20,12 +20,13 @@ export function joinWithoutLocks(options: JoinTabsOptions): DoyenNode {
       // A node waits for a write that rejects, and all tabs share this storage, so none would lead
       // (B9a).
       await countEpoch(epoch - 1).catch((error: unknown) => {
-        if (!node.hasEnded)
+        if (!node.hasEnded) {
           node.featureHost.fault(
             'storage-failed',
             `epoch ${epoch} was not stored: ${error}`,
             error,
           );
+        }
       });
     },
   };

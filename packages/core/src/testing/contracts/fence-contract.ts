@@ -305,10 +305,11 @@ function token(epoch: number, holder = 'x'): FencingToken {
 }
 
 async function restart(harness: FenceHarness): Promise<void> {
-  if (!harness.restart)
+  if (!harness.restart) {
     throw new TypeError(
       'fenceContract(): the harness has no restart(). Add it, or set capabilities.isDurable to false.',
     );
+  }
   return harness.restart();
 }
 

@@ -2,8 +2,9 @@ import { checkValue, formatValue, type Rule } from '../../base/validation.ts';
 
 /** @throws TypeError or RangeError unless `value` is a number from `low` to `high`. */
 export function checkNumber(name: string, value: number, low: number, high: number): void {
-  if (typeof value !== 'number')
+  if (typeof value !== 'number') {
     throw new TypeError(`${name} must be a number, got ${formatValue(value)}`);
+  }
   if (value >= low && value <= high) return;
   throw new RangeError(`${name} must be from ${low} to ${high}, got ${value}`);
 }

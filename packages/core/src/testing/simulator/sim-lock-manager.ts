@@ -70,7 +70,9 @@ export class SimLockManager {
       if (this.#isFree(request, passed)) {
         this.#held.push(request);
         granted.push(request);
-      } else passed.push(request);
+      } else {
+        passed.push(request);
+      }
     }
     this.#waiting = passed;
     for (const request of granted) {

@@ -124,8 +124,9 @@ export class SimNet {
     checkOptions({ node: TEXT, from: TEXT, to: TEXT }, where, 'sim.net.bandwidth()');
     const { node, from, to } = where;
     this.#check(...[node, from, to].filter((id) => id !== undefined));
-    if (node !== undefined && (from ?? to) !== undefined)
+    if (node !== undefined && (from ?? to) !== undefined) {
       throw new TypeError('sim.net.bandwidth(): pass either node, or from and to, but not both.');
+    }
     this.#act(`bandwidth ${kbps} ${node ?? `${from ?? '*'} -> ${to ?? '*'}`}`);
     this.#network.bandwidth.limit(kbps, node ?? from, to);
     if (node !== undefined) this.#network.bandwidth.limit(kbps, undefined, node);

@@ -139,8 +139,9 @@ function observe(node: MeshNode, platform: SimPlatform, watcher: SimNodeWatcher)
   node.addEventListener('statechange', ({ state, error }) => {
     if (state === 'failed') watcher.observed({ type: 'failed', node, code: error?.code });
   });
-  for (const type of ['memberjoin', 'membersuspect', 'memberalive'] as const)
+  for (const type of ['memberjoin', 'membersuspect', 'memberalive'] as const) {
     node.addEventListener(type, ({ member }) => watcher.observed({ type, node, member }));
+  }
   node.addEventListener('memberleave', ({ member, reason }) => {
     const local = platform.now();
     watcher.observed({ type: 'memberleave', node, member, reason, local });

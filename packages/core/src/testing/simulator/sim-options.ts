@@ -83,16 +83,18 @@ export function nodeOptionsOf(
  * @throws TypeError or RangeError naming the invalid option.
  */
 export function checkSimulateOptions(options: SimSettings): void {
-  if (typeof options !== 'object' || options === null)
+  if (typeof options !== 'object' || options === null) {
     throw new TypeError(`options must be an object, got ${formatValue(options)}`);
+  }
   for (const [name, rule] of Object.entries<Rule>(RULES)) {
     const value: unknown = Reflect.get(options, name);
     if (value !== undefined) checkValue(name, value, rule, 'simulate()');
   }
   const { seed, nodes = 3, latencyMs = [0, 0], startSpreadMs = 0 } = options;
   checkValue('seed', seed, integer(0, 2 ** 32 - 1), 'simulate()');
-  if (typeof nodes === 'number') checkValue('nodes', nodes, integer(0, MAX_NODES), 'simulate()');
-  else {
+  if (typeof nodes === 'number') {
+    checkValue('nodes', nodes, integer(0, MAX_NODES), 'simulate()');
+  } else {
     checkValue('nodes', nodes, NODES, 'simulate()');
     checkIds(nodes.map((node) => (typeof node === 'string' ? node : node.id)));
   }
@@ -100,14 +102,16 @@ export function checkSimulateOptions(options: SimSettings): void {
   checkNumber('startSpreadMs', startSpreadMs, 0, Number.MAX_SAFE_INTEGER);
   if (options.bandwidthKbps === undefined) return;
   checkBandwidth('bandwidthKbps', options.bandwidthKbps);
-  if (options.engine === 'tabs')
+  if (options.engine === 'tabs') {
     throw new RangeError("bandwidthKbps requires engine: 'mesh', because tabs have no network.");
+  }
 }
 
 function checkIds(ids: readonly string[]): void {
   const twice = ids.find((id, index) => ids.indexOf(id) !== index);
-  if (twice !== undefined)
+  if (twice !== undefined) {
     throw new RangeError(`nodes must have different ids, got ${twice} twice`);
+  }
 }
 
 const RULES: Rules<

@@ -79,8 +79,9 @@ export class SimProcess {
     // A resting server has no timer to notice a pause with, and runs no job (M26a).
     const isRestingServer =
       this.id === SERVER_ID && !(node.engine as MeshEngine).driver.machine.hasDeadline;
-    if (!isRestingServer)
+    if (!isRestingServer) {
       this.#observe({ type: 'stalled', node, isSelf, stalledMs: platform.now() - this.#stalledAt });
+    }
     const wasFrozen = this.#isFrozen;
     if (wasFrozen) this.#observe({ type: 'frozen', node, isSelf });
     this.#isFrozen = false;

@@ -72,8 +72,9 @@ export class SimStore {
   /** Damages the last entry of every journal. */
   corrupt(): void {
     this.#disk.act('is corrupted');
-    for (const { entries } of this.#journals.logs.values())
+    for (const { entries } of this.#journals.logs.values()) {
       for (const entry of entries.slice(-1)) entry.text = entry.text.slice(0, -1);
+    }
   }
 
   /** @internal Deletes every journal, and fails the handles that are open. */
@@ -125,8 +126,9 @@ export class SimStore {
   }
 
   #write(key: string, next: Uint8Array, previous: Uint8Array | null): void {
-    if (this.#failure === 'write')
+    if (this.#failure === 'write') {
       throw new DoyenError('storage-failed', 'simulated write failure');
+    }
     if (!isSameRecord(this.#records.get(key) ?? null, previous)) {
       throw new DoyenError('storage-conflict', 'another writer changed the record');
     }
@@ -137,8 +139,9 @@ export class SimStore {
   }
 
   #acknowledge(): void {
-    if (this.#failure === 'torn' || this.#failure === 'lost-ack')
+    if (this.#failure === 'torn' || this.#failure === 'lost-ack') {
       throw new DoyenError('storage-failed', `simulated ${this.#failure} write`);
+    }
   }
 }
 

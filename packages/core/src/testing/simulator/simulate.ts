@@ -100,8 +100,9 @@ export class Simulation {
       exclusiveEpochs: this.#mode !== 'rank',
       hasLastResort: this.#mode === 'quorum',
     });
-    for (const { id, ...own } of all)
+    for (const { id, ...own } of all) {
       this.#start(id, own, between(this.#random, [0, startSpreadMs]));
+    }
   }
 
   /** Injects network faults. @throws RangeError with `engine: 'tabs'`. */
@@ -414,10 +415,11 @@ export class Simulation {
 
   /** Returns whether `isMet()` became true by `until`. */
   async #loop(until: number, isMet: () => boolean): Promise<boolean> {
-    if (this.#isRunning)
+    if (this.#isRunning) {
       throw new TypeError(
         'The simulation is already running. Await the previous run() or runUntil() first.',
       );
+    }
     this.#isRunning = true;
     const settling = new Settling();
     try {

@@ -53,8 +53,9 @@ export class Handshake {
     if (!other.nonce !== !this.#own.nonce) return UNAUTHENTICATED;
     // With a secret, a distinct refusal would let an unauthenticated client test guesses at the
     // name.
-    if (!this.#secret && other.cluster !== this.#own.cluster)
+    if (!this.#secret && other.cluster !== this.#own.cluster) {
       return [CLOSE.otherCluster, 'another cluster'];
+    }
     // The URL may point back to this node.
     if (other.instance === this.#own.instance) return [CLOSE.itself, 'itself'];
     this.#other = other;

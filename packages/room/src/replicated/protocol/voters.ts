@@ -12,8 +12,9 @@ export function isQuorum(sets: readonly VoterSet[], votes: readonly (string | nu
   const cast = new Set(votes);
   return sets.every((set) => {
     const margins = new Map<string, number>();
-    for (const [voter, domain] of Object.entries(set))
+    for (const [voter, domain] of Object.entries(set)) {
       margins.set(domain, (margins.get(domain) ?? 0) + (cast.has(voter) ? 1 : -1));
+    }
     return 2 * [...margins.values()].filter((margin) => margin > 0).length > margins.size;
   });
 }

@@ -135,8 +135,9 @@ class Registry implements Feature {
 
   #onPacket(from: Member, data: Uint8Array): void {
     if (isBounce(data)) {
-      for (const driver of this.#drivers.values())
+      for (const driver of this.#drivers.values()) {
         driver.receive(from.instance, { type: 'absent' });
+      }
       return;
     }
     const packet = decodePacket(this.#node, from, data);

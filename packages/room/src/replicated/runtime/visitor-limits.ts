@@ -8,8 +8,9 @@ import type { Part } from '../transfer/frames.ts';
 
 /** @throws RangeError if a page would have sent this packet in parts. */
 export function checkVisitorPacket(data: Uint8Array): void {
-  if (data.length > MAX_VISITOR_PACKET_BYTES)
+  if (data.length > MAX_VISITOR_PACKET_BYTES) {
     throw new RangeError(`a packet is too large: the limit is ${MAX_VISITOR_PACKET_BYTES} bytes`);
+  }
 }
 
 /**
@@ -22,8 +23,9 @@ export function admitsVisitorPart({ kind, total, sources }: Part, isUsed: boolea
   // Packing would bypass the size limit, because a 16-byte instruction can expand to a megabyte.
   if (sources) throw new RangeError('a transfer to the server is packed');
   const limit = (MAX_VISITOR_TRANSFER_BYTES[kind] ?? 0) + ENVELOPE_BYTES;
-  if (total > limit)
+  if (total > limit) {
     throw new RangeError(`a transfer of "${kind}" is too large: the limit is ${limit} bytes`);
+  }
   // A room that is in use ignores a copy. Sending one is not a violation, because the room may have
   // asked for it just before it adopted another.
   return kind !== 'fetched' || !isUsed;

@@ -14,8 +14,9 @@ export function pack(message: Uint8Array, sources: readonly Uint8Array[]): Uint8
   let packedUntil = 0;
   const emit = ({ start, source, offset, length }: Run): void => {
     const instruction = new DataView(new ArrayBuffer(INSTRUCTION_BYTES));
-    for (const [at, value] of [start - packedUntil, source, offset, length].entries())
+    for (const [at, value] of [start - packedUntil, source, offset, length].entries()) {
       instruction.setUint32(4 * at, value);
+    }
     pieces.push(new Uint8Array(instruction.buffer), message.subarray(packedUntil, start));
     packedUntil = start + length;
   };
@@ -43,8 +44,9 @@ export function unpack(packed: Uint8Array, sources: readonly Uint8Array[]): Uint
     at += INSTRUCTION_BYTES + literalBytes;
     size += literalBytes + length;
     const isShort = length < MIN_RUN_BYTES && at < packed.length;
-    if (run?.length !== length || isShort || at > packed.length || size > MAX_TRANSFER_BYTES)
+    if (run?.length !== length || isShort || at > packed.length || size > MAX_TRANSFER_BYTES) {
       throw new RangeError('a packed message has an invalid instruction');
+    }
     pieces.push(literal, run);
   }
   return concat(pieces);
@@ -73,8 +75,9 @@ function findRun(message: Uint8Array, at: number, floor: number, sources: readon
     if (end - at < BLOCK_BYTES) continue;
     while (start > floor && message[start - 1] === bytes[start - 1 + shift]) start -= 1;
     const length = end - start;
-    if (length >= (best?.length ?? MIN_RUN_BYTES))
+    if (length >= (best?.length ?? MIN_RUN_BYTES)) {
       best = { start, source, offset: start + shift, length };
+    }
   }
   return best;
 }
@@ -94,8 +97,9 @@ function blocksOf(source: Uint8Array): ReadonlyMap<unknown, number> {
 
 function hashBlock(bytes: Uint8Array, start: number): number {
   let hash = 0;
-  for (let at = start; at < start + BLOCK_BYTES; at += 1)
+  for (let at = start; at < start + BLOCK_BYTES; at += 1) {
     hash = (Math.imul(hash, 131) + (bytes[at] as number)) | 0;
+  }
   return hash;
 }
 

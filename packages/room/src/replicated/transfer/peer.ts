@@ -111,8 +111,9 @@ export class TransferPeer {
    * Abandons all messages, or those of ballots before `ballot`, which their recipient would ignore.
    */
   cancel(ballot?: Ballot): void {
-    for (const [kind, each] of this.#outgoing)
+    for (const [kind, each] of this.#outgoing) {
       if (ballot === undefined || compareBallots(each.ballot, ballot) < 0) this.#end(kind);
+    }
   }
 
   /** Returns the message that a frame completes. @throws if the frame breaks the protocol. */
@@ -124,10 +125,12 @@ export class TransferPeer {
 
   poll(): void {
     const env = this.#env;
-    for (const [kind, { upload }] of this.#outgoing)
+    for (const [kind, { upload }] of this.#outgoing) {
       if (upload && env.isDue(upload.movedAt + ABANDON_MS)) this.#end(kind);
-    for (const [kind, { movedAt }] of this.downloads)
+    }
+    for (const [kind, { movedAt }] of this.downloads) {
       if (env.isDue(movedAt + ABANDON_MS)) this.downloads.delete(kind);
+    }
     if (this.#sources.length > 0 && env.isDue(this.#movedAt + SOURCE_MS)) this.#sources = [];
     for (const [kind, each] of this.#outgoing) {
       // The later messages wait too, or a step could overtake the input that it should refer to.
@@ -190,8 +193,9 @@ export class TransferPeer {
   #onPart(part: Part, bytes: Uint8Array): Uint8Array | undefined {
     const { kind, id, round, offset, total } = part;
     const end = offset + bytes.length;
-    if (end > total || (end < total && bytes.length > 0 && bytes.length < MIN_PART_BYTES))
+    if (end > total || (end < total && bytes.length > 0 && bytes.length < MIN_PART_BYTES)) {
       throw new RangeError('a part has an invalid length');
+    }
     const download = this.#downloadOf(part);
     if (!download) return;
     const acknowledge = (problem?: Acknowledgment['problem']) => {

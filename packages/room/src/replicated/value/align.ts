@@ -27,8 +27,9 @@ export function findGaps(before: readonly unknown[], after: readonly unknown[]):
   let [oldStart, newStart] = [start, start];
   for (const [x, y] of matches) {
     const [from, to] = [oldIndexes[x] as number, newIndexes[y] as number];
-    if (from > oldStart || to > newStart)
+    if (from > oldStart || to > newStart) {
       gaps.push({ oldStart, oldEnd: from, newStart, newEnd: to });
+    }
     [oldStart, newStart] = [from + 1, to + 1];
   }
   return [...gaps, { oldStart, oldEnd, newStart, newEnd }];
@@ -91,8 +92,9 @@ function findCommonSubsequence(a: readonly unknown[], b: readonly unknown[]): Ma
 
 function matchesOf(last: Path): Match[] {
   const matches: Match[] = [];
-  for (let path: Path | undefined = last; path; path = path.previous)
+  for (let path: Path | undefined = last; path; path = path.previous) {
     for (let at = path.end - 1; at >= path.start; at -= 1) matches.push([at, at - path.diagonal]);
+  }
   return matches.reverse();
 }
 

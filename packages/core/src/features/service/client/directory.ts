@@ -31,8 +31,9 @@ export class Directory {
 
   onStatus(session: Session, status: StatusMessage): void {
     const { statuses } = this.#listingOf(session);
-    if (statuses.has(status.service) || statuses.size < MAX_NAMES)
+    if (statuses.has(status.service) || statuses.size < MAX_NAMES) {
       statuses.set(status.service, status);
+    }
   }
 
   /**
@@ -56,8 +57,9 @@ export class Directory {
     return [...new Set([...names, ...announced])].sort().map((name) => {
       if (leader && this.isMissing(leader, name)) return { name, status: 'missing', error: null };
       const status = leader && this.statusOf(leader, name);
-      if (status?.type !== 'failed')
+      if (status?.type !== 'failed') {
         return { name, status: status?.type ?? 'waiting', error: null };
+      }
       const error = unpackError(payloads, status.payload, name);
       return {
         name,

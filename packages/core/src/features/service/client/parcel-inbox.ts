@@ -52,9 +52,11 @@ export class ParcelInbox {
 
   onMessage(session: Session, message: Message): void {
     const hold = this.#holds.get(session);
-    if (hold) hold.messages.push(message);
-    else if (!this.#isAwaitingParcel(message)) this.#deliver(session, message);
-    else {
+    if (hold) {
+      hold.messages.push(message);
+    } else if (!this.#isAwaitingParcel(message)) {
+      this.#deliver(session, message);
+    } else {
       this.#holds.set(session, { messages: [message], cancelTimer: undefined });
       this.#watch(session, 0);
     }
@@ -71,12 +73,15 @@ export class ParcelInbox {
     // Delivering a stream's later items, or its end, would hide the gap from a reader that resumes.
     const interrupted = new Set<number>();
     for (const message of hold.messages) {
-      if (!isReply(message)) this.#deliver(session, message);
-      else if (interrupted.has(message.callId) || this.#isAwaitingParcel(message)) {
+      if (!isReply(message)) {
+        this.#deliver(session, message);
+      } else if (interrupted.has(message.callId) || this.#isAwaitingParcel(message)) {
         const { callId, epoch, activation } = message;
         interrupted.add(callId);
         this.#deliver(session, { type: 'interrupted', callId, epoch, activation });
-      } else this.#deliver(session, message);
+      } else {
+        this.#deliver(session, message);
+      }
     }
   }
 
@@ -121,15 +126,17 @@ export class ParcelInbox {
   }
 
   #deliver(session: Session, message: Message): void {
-    if (message.type === 'result' && isTicket(message.payload))
+    if (message.type === 'result' && isTicket(message.payload)) {
       this.#owner.onMessage(session, {
         ...message,
         payload: this.#redeem(message, message.payload),
       });
-    else if (message.type === 'items' && message.payload?.some(isTicket)) {
+    } else if (message.type === 'items' && message.payload?.some(isTicket)) {
       const payload = message.payload.map((item) => this.#redeem(message, item));
       this.#owner.onMessage(session, { ...message, payload });
-    } else this.#owner.onMessage(session, message);
+    } else {
+      this.#owner.onMessage(session, message);
+    }
   }
 
   /** A ticket without a parcel stays in place, and fails its call when it is unpacked. */

@@ -153,8 +153,9 @@ export class StateTable {
   reportOverwritten(theirs: readonly NamedVersion[]): void {
     for (const [name, [epoch]] of theirs) {
       const entry = this.entries.get(name);
-      if (entry?.createdInEpoch !== this.#context.tenure.epoch || epoch >= entry.createdInEpoch)
+      if (entry?.createdInEpoch !== this.#context.tenure.epoch || epoch >= entry.createdInEpoch) {
         continue;
+      }
       entry.createdInEpoch = 0;
       this.#context.fault(
         'internal-error',

@@ -63,8 +63,9 @@ export async function readTopic(
     const startedAt = node.clock.now();
     try {
       route.call({ method: TOPIC_METHOD, args: [topic, options], scope: null, outcome });
-      for await (const items of outcome.result as AsyncIterable<TopicItem[]>)
+      for await (const items of outcome.result as AsyncIterable<TopicItem[]>) {
         items.forEach(deliver);
+      }
     } catch (error) {
       // The stream itself has failed, for example because its handler blocked a worker.
       if (!isWanted()) return;

@@ -32,8 +32,9 @@ export class Outbox {
     // Only a stream's window needs the full size, which takes milliseconds to count for many rows.
     const sizeBytes = sizeOfPayload([value], path === 'item' ? Infinity : MIN_PARCEL_BYTES);
     // An item may wait for its batch, and the source could change it meanwhile.
-    if (!this.#address || sizeBytes < MIN_PARCEL_BYTES)
+    if (!this.#address || sizeBytes < MIN_PARCEL_BYTES) {
       return [path === 'item' ? cloneValue(value, this.#operation, path) : value];
+    }
     const { channel: name, ...attempt } = this.#address;
     const parcelId = ++lastParcelId;
     const channel = new BroadcastChannel(name);

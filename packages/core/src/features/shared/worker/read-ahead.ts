@@ -30,8 +30,9 @@ export class ReadAhead {
 
   /** Waits for an item, and returns all that have been read. The result is empty at the end. */
   async take(): Promise<Payload[]> {
-    if (this.#items.length === 0 && !this.#hasEnded)
+    if (this.#items.length === 0 && !this.#hasEnded) {
       await new Promise<void>((resolve) => (this.#onProgress = resolve));
+    }
     const items = this.#items;
     if (items.length === 0 && this.#failure) throw this.#failure.error;
     this.#items = [];
@@ -49,8 +50,9 @@ export class ReadAhead {
         this.#items.push(item);
         this.#sizeBytes += ITEM_OVERHEAD_BYTES + sizeOfPayload(item);
         this.#onProgress?.();
-        if (this.#sizeBytes >= STREAM_WINDOW_BYTES)
+        if (this.#sizeBytes >= STREAM_WINDOW_BYTES) {
           await new Promise<void>((resolve) => (this.#onRoom = resolve));
+        }
       }
     } catch (error) {
       this.#failure = { error };

@@ -114,8 +114,9 @@ export class Proposer {
     if (hasWork || (next.voters !== head.voters && !this.#isAwaitingCalls)) {
       this.#history = extendHistory(this.#history, next);
       this.proposedAt = env.now();
-    } else if (head.timers[0] && !this.#executor.isPaused)
+    } else if (head.timers[0] && !this.#executor.isPaused) {
       env.wakeAt(env.now() + head.timers[0].dueAt - next.time);
+    }
   }
 
   /**

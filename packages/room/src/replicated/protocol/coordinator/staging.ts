@@ -48,9 +48,11 @@ export class Staging {
     const votes: (string | null)[] = [];
     for (const { instance, voter } of followers) {
       if (this.#receivers.has(instance)) continue;
-      if (current.recipients.has(instance)) votes.push(voter);
-      else if (env.send(instance, current.message, () => this.#receivers.delete(instance)))
+      if (current.recipients.has(instance)) {
+        votes.push(voter);
+      } else if (env.send(instance, current.message, () => this.#receivers.delete(instance))) {
         this.#receivers.add(instance);
+      }
       current.recipients.add(instance);
     }
     if (!isQuorum(voters, votes)) return;

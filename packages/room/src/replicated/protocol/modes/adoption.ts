@@ -30,8 +30,9 @@ export function checkCopy({ snapshot, deltas }: Update): void {
   checkLimit('timers', snapshot.timers.length, MAX_TIMERS);
   const numbers = Object.keys(snapshot.log.chunks);
   checkLimit('chunks in its log', numbers.length, MAX_LOG_CHUNKS);
-  if (!numbers.every((number) => /^\d{1,16}$/.test(number)))
+  if (!numbers.every((number) => /^\d{1,16}$/.test(number))) {
     throw new RangeError('a copy has a chunk with an invalid number');
+  }
 }
 
 /** The message of a `copy-too-large` fault, on either side. */

@@ -97,8 +97,9 @@ export abstract class DevicesMode implements Mode {
    * coordinators take the members from each other before either has compared all forks.
    */
   admits(from: string, message: Message, leader: string | null): boolean {
-    if (message.type === 'refused' || message.type === 'untrusted')
+    if (message.type === 'refused' || message.type === 'untrusted') {
       return from === ownerOf(message.ballot);
+    }
     if (!isRequest(message)) return true;
     const appointed = this.appoint(leader);
     if (appointed !== undefined) return from === appointed;
@@ -182,15 +183,17 @@ export abstract class DevicesMode implements Mode {
     const forks = rankForks(survey.reports, this);
     const [winner] = forks;
     // An ordinary failover waits only for a quorum.
-    if (forks.length === 1 && winner?.hasQuorum && !survey.isMerging)
+    if (forks.length === 1 && winner?.hasQuorum && !survey.isMerging) {
       return { header: winner.header };
+    }
 
     const missing = this.directory.possibleReplicas.filter(
       ({ instance }) => !reported.includes(instance) && !this.#isGone(instance),
     );
     // No event reports that a member that is already a suspect now counts as lost.
-    if (missing.some(({ status }) => status === 'suspect'))
+    if (missing.some(({ status }) => status === 'suspect')) {
       env.wakeAt(env.now() + LIVENESS_POLL_MS);
+    }
     const isAnswerExpected = missing.some(
       winner ? this.watch.isResponsive : ({ status }) => status === 'alive',
     );
@@ -248,8 +251,9 @@ export abstract class DevicesMode implements Mode {
     const dormant = this.env.members
       .filter(({ candidate, visibility }) => !candidate && visibility === 'hidden')
       .map(({ instance }) => instance);
-    for (const instance of dormant)
+    for (const instance of dormant) {
       if (!this.#dormant.includes(instance)) this.directory.doubt(instance);
+    }
     this.#dormant = dormant;
   }
 

@@ -43,8 +43,9 @@ export class CopiesIndex {
     // copies.
     const since = isPermanent ? NEVER : clock.wallNow();
     const listing = await this.#update((known) => (known.has(key) ? [] : [[key, since]]));
-    if (generationIn(listing) !== generationOf(key))
+    if (generationIn(listing) !== generationOf(key)) {
       throw new Error('the copies have been deleted');
+    }
   }
 
   /**
@@ -91,8 +92,9 @@ export class CopiesIndex {
     if (keys.some(isForgotten)) this.discard(keys.filter(isForgotten));
     for (const key of keys) {
       const ageMs = this.#device.clock.wallNow() - (listing.get(key) as number);
-      if (ageMs >= EXPIRY_MS && !isForgotten(key))
+      if (ageMs >= EXPIRY_MS && !isForgotten(key)) {
         await twice(() => this.#expire(key)).catch((error: unknown) => errors.push(error));
+      }
     }
     if (errors.length > 0) throw errors[0];
   }
@@ -121,8 +123,9 @@ export class CopiesIndex {
     await started;
     // A page that had just removed the last key may have deleted the index, and the generation with
     // it.
-    if ((await this.#limit(this.generation())) < generation)
+    if ((await this.#limit(this.generation())) < generation) {
       throw new Error('another page deleted the index');
+    }
   }
 
   /**

@@ -54,8 +54,9 @@ export class Scope {
   async settle(limitMs: number): Promise<void> {
     const { engine } = this.#node;
     const deadline = engine.platform.now() + limitMs;
-    while (!this.isSettled && !hasEnded(engine.state) && engine.platform.now() < deadline)
+    while (!this.isSettled && !hasEnded(engine.state) && engine.platform.now() < deadline) {
       await pause(engine.platform, CHECK_MS);
+    }
   }
 
   /** Compares the node's secrets with those at the last call. No event reports a change. */

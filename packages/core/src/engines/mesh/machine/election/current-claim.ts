@@ -67,8 +67,9 @@ export class CurrentClaim {
     const lapsesAt = leaderLapsesAt(this.#view, leader);
     // An outage may have ended since the last ping, and the next one could come too late (M16a).
     pingBefore(this.#view, leader, lapsesAt);
-    if (isVerdictDue(this.#view, leader, Math.max(lapsesAt, this.awaitedUntil)))
+    if (isVerdictDue(this.#view, leader, Math.max(lapsesAt, this.awaitedUntil))) {
       this.lapse('silent');
+    }
     return this.#isLapsed;
   }
 
@@ -84,8 +85,9 @@ export class CurrentClaim {
     const leader = this.leader?.member ?? null;
     const epoch = epochOf(this.#view);
     const previous = this.#emittedLeader;
-    if (leader?.instance === previous?.instance && (!leader || epoch === this.#emittedEpoch))
+    if (leader?.instance === previous?.instance && (!leader || epoch === this.#emittedEpoch)) {
       return;
+    }
     this.#emittedLeader = leader;
     this.#emittedEpoch = epoch;
     emit(this.#view, { type: 'change', leader, epoch, previous, reason });

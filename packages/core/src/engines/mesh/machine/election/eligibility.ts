@@ -49,8 +49,9 @@ export function clearIneligible(
 }
 
 export function clearExpired(view: View, ineligibility: Ineligibility): void {
-  for (const [reason, until] of ineligibility)
+  for (const [reason, until] of ineligibility) {
     if (isDue(view, until)) clearIneligible(view, ineligibility, reason);
+  }
   // For a lone node, an unsteady leader is better than none.
   if (view.alive.size === 1) clearIneligible(view, ineligibility, 'stalled');
 }

@@ -36,8 +36,9 @@ export class Transfer {
   poll(): boolean {
     const view = this.#view;
     if (!this.to) return false;
-    if (isDue(view, this.#until)) this.end(false);
-    else if (isDue(view, this.#sendAt)) {
+    if (isDue(view, this.#until)) {
+      this.end(false);
+    } else if (isDue(view, this.#sendAt)) {
       this.#sendAt = view.now + OFFER_MS;
       post(view, this.to, { type: 'transfer', epoch: epochOf(view) });
       wake(view, this.#sendAt);

@@ -66,7 +66,9 @@ export function handleRival(view: View, member: Entry, rival: MemberRecord): voi
     const isYounger = compareDuplicates(member.record, rival) < 0;
     if (isDialed || isLate || isYounger) refuseInstance(view, rival);
     else member.duplicate = rival.instance;
-  } else if (view.now >= silentAt) replace(view, member.record, rival);
+  } else if (view.now >= silentAt) {
+    replace(view, member.record, rival);
+  }
 }
 
 /** Handles a third node listing a member's rival. If both are alive, the earlier birth wins. */

@@ -62,8 +62,9 @@ export class DurableEpoch {
   poll(): void {
     // Followers store the epoch too, because any of them may be the first to restart.
     this.require(epochOf(this.#view));
-    if (isDue(this.#view, this.#overdueAt))
+    if (isDue(this.#view, this.#overdueAt)) {
       markIneligible(this.#view, this.#ineligibility, 'storing');
+    }
   }
 }
 

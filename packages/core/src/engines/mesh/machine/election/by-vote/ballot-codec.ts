@@ -30,8 +30,9 @@ export const encodeBallot = (message: BallotMessage): Uint8Array => toBytes(MESS
 
 /** Decodes exactly one voter message, or throws `CodecError`. */
 export function decodeBallot(bytes: Uint8Array): BallotMessage {
-  if (bytes.length > MAX_BALLOT_BYTES)
+  if (bytes.length > MAX_BALLOT_BYTES) {
     throw new CodecError(`message exceeds ${MAX_BALLOT_BYTES} bytes`);
+  }
   return fromBytes(MESSAGE, bytes);
 }
 

@@ -56,7 +56,9 @@ export class Bootstrap {
     if (!settings.voters.includes(id)) return;
     if (message.type === 'config') {
       if (message.isComplete) durable.markBootstrapped();
-    } else if (voterState.record.config === null && !this.#agrees(message)) return;
+    } else if (voterState.record.config === null && !this.#agrees(message)) {
+      return;
+    }
     this.#lastMessages.set(id, [message, from]);
   }
 

@@ -165,8 +165,9 @@ export class LeaderRole {
     const hasPaused = view.stall.gapMs > settings.leaseMs / 2;
     const isEnding = now + settings.heartbeatMs >= term.endsAt;
     if (hasPaused && isEnding && Number.isFinite(this.acknowledgedAt)) this.invalidateLease();
-    if (now >= term.heartbeatAt && !voterState.isStoring)
+    if (now >= term.heartbeatAt && !voterState.isStoring) {
       this.#sendHeartbeat(voterState, config, term);
+    }
     if (!term.isAnnounced && this.#leaseUntil > now) this.#announce(voterState, term);
     if (now >= term.endsAt) {
       this.#parts.endTerm('quorum-lost');

@@ -50,8 +50,9 @@ export class OutageReporter {
     if (!hasLeader && view.now < this.#checkAt) return;
     this.postpone();
     const message = hasLeader ? '' : this.#explain();
-    if (message && message !== this.#reported)
+    if (message && message !== this.#reported) {
       emit(view, { type: 'fault', code: 'no-leader', message });
+    }
     this.#reported = message;
   }
 

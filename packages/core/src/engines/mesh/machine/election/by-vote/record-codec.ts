@@ -20,8 +20,9 @@ export function encodeRecord(record: VoterRecord, { cluster, id }: RecordOwner):
 export function decodeRecord(bytes: Uint8Array, owner: RecordOwner): VoterRecord {
   // Check this first, so that corruption is not misreported as a different version or owner.
   if (checksumOf(bytes) !== INTACT) throw new CodecError('checksum mismatch');
-  if (bytes[0] !== VERSION)
+  if (bytes[0] !== VERSION) {
     throw new CodecError(`unsupported version ${bytes[0]}, expected ${VERSION}`);
+  }
   const { cluster, id, record } = fromBytes(LAYOUT, bytes.subarray(0, -4));
   if (cluster === owner.cluster && id === owner.id) return record;
   throw new CodecError(`it belongs to ${id} in ${cluster}, not to ${owner.id} in ${owner.cluster}`);
