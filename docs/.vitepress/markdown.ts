@@ -54,7 +54,7 @@ function groupSamples(md: MarkdownRenderer): void {
  * command.
  */
 function repeatInstallWarning(md: MarkdownRenderer): void {
-  const source = readFileSync(new URL('../guide/getting-started.md', import.meta.url), 'utf8');
+  const source = readFileSync(new URL('../guide/shared.md', import.meta.url), 'utf8');
   const [warning] = /(?<=^## Install\n\n)(>.*\n)+/m.exec(source) ?? [];
   md.core.ruler.before('block', 'install-warning', (state) => {
     if (!warning || state.src.includes(warning)) return;

@@ -70,7 +70,7 @@ test('the plain pages and the built site link back to the demo', async ({
   demo: { origin, build },
 }) => {
   const followLink = async () => {
-    await page.goto(`${origin}/docs/guide/coordinator.html`);
+    await page.goto(`${origin}/docs/guide/rooms.html`);
     await page.getByRole('link', { name: 'Demo', exact: true }).click();
     await expect(page).toHaveURL(`${origin}/`);
     await expect(page.locator('body')).toBeEmpty();

@@ -4,7 +4,7 @@ import { expectAccessible } from '../../demo/e2e/accessibility.ts';
 
 const PAGES = [
   './',
-  'guide/coordinator.html',
+  'guide/rooms.html',
   'reference/errors.html',
   'reference/api/',
   'reference/api/core/shared/functions/shared.html',

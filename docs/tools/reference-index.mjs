@@ -22,7 +22,7 @@ const USES = [
   },
   {
     title: 'Share across tabs',
-    guide: 'getting-started',
+    guide: 'shared',
     tasks: {
       'Open one socket or database for all tabs': 'core/shared/shared',
       'Run it in a worker': 'core/shared/inWorker',
@@ -32,7 +32,7 @@ const USES = [
   },
   {
     title: 'Build a room',
-    guide: 'coordinator',
+    guide: 'rooms',
     tasks: {
       'Share one state among devices': 'room/joinRoom',
       "Make the page's link the invitation": 'room/secretFromUrl',

@@ -15,7 +15,7 @@ exitOnSignal();
 assert.ok(await install(), 'The dependencies could not be installed.');
 assert.ok((await findMissing([chromium])).length === 0, 'Install Chromium, or set DOYEN_CHROMIUM.');
 // Imported lazily, because the dependencies may have just been installed.
-const { followGuide } = await import('./getting-started.mjs');
+const { followGuide } = await import('./shared.mjs');
 const { parse } = await import('yaml');
 
 const clone = new Sandbox();
@@ -25,7 +25,7 @@ await publish();
 for (const bundler of ['Vite', 'webpack']) {
   console.log(`Getting started with ${bundler}`);
   await followGuide({
-    guide: read('docs/guide/getting-started.md'),
+    guide: read('docs/guide/shared.md'),
     bundler,
     env: registry.consumer,
   });

@@ -362,7 +362,7 @@ test.each([
 
 test.each([
   ['the command', () => bundleCommand()],
-  ["the guide's server", () => bundleExample('../../../docs/guide/signaling.md')],
+  ["the guide's server", () => bundleExample('../../../docs/guide/deployment.md')],
 ])('S33a: %s reports a proxy that sends no address, once', async (_name, bundleServer) => {
   const APP = 'https://app.example';
   const env = { APP, PORT: '0', TRUST_PROXY: '1', TURN: 'turn.example', TURN_SECRET: 'secret' };
@@ -375,7 +375,7 @@ test.each([
 });
 
 test(
-  'S23: the server in docs/guide/signaling.md checks tokens and issues TURN credentials',
+  'S23: the server in docs/guide/deployment.md checks tokens and issues TURN credentials',
   LIMIT,
   async () => {
     // The token says how the application responds. A redirect leads to a valid session.
@@ -387,7 +387,7 @@ test(
     });
     await new Promise<void>((resolve) => app.listen(0, '127.0.0.1', resolve));
     const APP = `http://127.0.0.1:${(app.address() as AddressInfo).port}`;
-    const file = await bundleExample('../../../docs/guide/signaling.md');
+    const file = await bundleExample('../../../docs/guide/deployment.md');
     const TURN = 'turn:turn.example';
     const { child, exited, waitForOutput } = run(file, {
       APP,

@@ -8,7 +8,7 @@ import { readSnippet } from '../../../../test-support/snippet.mjs';
 import { createSecret } from '../../src/index.ts';
 
 const openTab = setUpChromium(new URL('guide-app.ts', import.meta.url));
-const guide = (marker: string) => readSnippet('docs/guide/coordinator.md', marker);
+const guide = (marker: string) => readSnippet('docs/guide/rooms.md', marker);
 
 const INVITATION = createSecret();
 

@@ -71,7 +71,7 @@ test("D32, D35: the guide's server is deployed behind the guide's proxy, and mis
 
 test.for([
   { guide: GUIDE, base: '/rooms' },
-  { guide: 'docs/guide/signaling.md', base: '/v1' },
+  { guide: 'docs/guide/deployment.md', base: '/v1' },
 ])('one address cannot fill the proxy in $guide', async ({ guide, base }, context) => {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
   context.onTestFinished(() => server.close());

@@ -6,7 +6,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { bundleApp } from '../../../../../test-support/site.ts';
 import { readSnippet } from '../../../../../test-support/snippet.mjs';
 
-export const guide = (marker: string) => readSnippet('docs/guide/coordinator.md', marker);
+export const guide = (marker: string) => readSnippet('docs/guide/rooms.md', marker);
 
 /**
  * Bundles an app from its files' contents, with the packages that the guides can import. Its entry
