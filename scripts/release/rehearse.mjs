@@ -15,7 +15,7 @@ exitOnSignal();
 assert.ok(await install(), 'The dependencies could not be installed.');
 assert.ok((await findMissing([chromium])).length === 0, 'Install Chromium, or set DOYEN_CHROMIUM.');
 // Imported lazily, because the dependencies may have just been installed.
-const { followGuide } = await import('./shared.mjs');
+const { followGuide } = await import('./getting-started.mjs');
 const { parse } = await import('yaml');
 
 const clone = new Sandbox();
