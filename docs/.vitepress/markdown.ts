@@ -54,8 +54,8 @@ function groupSamples(md: MarkdownRenderer): void {
  * command.
  */
 function repeatInstallWarning(md: MarkdownRenderer): void {
-  const source = readFileSync(new URL('../guide/shared.md', import.meta.url), 'utf8');
-  const [warning] = /(?<=^## Install\n\n)(>.*\n)+/m.exec(source) ?? [];
+  const source = readFileSync(new URL('../guide/installation.md', import.meta.url), 'utf8');
+  const [warning] = /(?<=^# Installation\n\n)(>.*\n)+/m.exec(source) ?? [];
   md.core.ruler.before('block', 'install-warning', (state) => {
     if (!warning || state.src.includes(warning)) return;
     state.src = state.src.replace(/^```sh\n[^`]*@doyen\//m, (command) => `${warning}\n${command}`);

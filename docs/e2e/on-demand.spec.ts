@@ -52,7 +52,7 @@ test('a reader follows the guides during the build, and continues on the built s
 }) => {
   await page.goto(`${origin}/docs/`);
   await page.getByRole('link', { name: 'Get started', exact: true }).click();
-  await expect(page.locator('h1')).toContainText('Leader election');
+  await expect(page.locator('h1')).toContainText('Introduction');
 
   await page.getByRole('navigation').getByRole('link', { name: 'WebSocket with history' }).click();
   const group = page.locator('.vp-code-group').first();

@@ -39,7 +39,7 @@ test('search ranks guides first, and finds API names and error codes', async ({ 
     ['quorum', /^\/docs\/guide\//],
     ['undo', /\/editor\.html#undo-and-redo$/],
     ['cursor', /\/feed\.html/],
-    ['live cursors', /\/coordinator\.html#live-cursors$/],
+    ['live cursors', /\/rooms\.html#live-cursors$/],
     ['Liveblocks', /\/comparison\.html#liveblocks$/],
     ['transport-failed', /\/errors\.html#transport-failed$/],
   ] as const) {

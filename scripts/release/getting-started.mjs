@@ -11,7 +11,7 @@ export async function followGuide({ guide, bundler, env }) {
   }
   const lines = [
     'npm init -y',
-    ...commandsUnder(guide, 'Install'),
+    ...commandsUnder(guide, 'Installation'),
     ...commandsUnder(guide, bundler),
   ];
   for (const line of lines.slice(0, -1)) await project.run(line, env);

@@ -25,7 +25,7 @@ await publish();
 for (const bundler of ['Vite', 'webpack']) {
   console.log(`Getting started with ${bundler}`);
   await followGuide({
-    guide: read('docs/guide/shared.md'),
+    guide: read('docs/guide/installation.md') + read('docs/guide/shared.md'),
     bundler,
     env: registry.consumer,
   });
