@@ -206,7 +206,7 @@ export class EvictedDriver extends HubDriver {
   }
 
   #evict(): void {
-    // A host is not evicted while it awaits `authorize`.
+    // A server is not evicted while it awaits `authorize`.
     if (this.verdict === undefined) return;
     this.hub = this.newHub();
     this.#storedRevision = this.hub.revision;

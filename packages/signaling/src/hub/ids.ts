@@ -1,4 +1,4 @@
-/** Platform-specific randomness and hashing, supplied by the host. */
+/** Platform-specific randomness and hashing, supplied by the adapter. */
 export interface Ids {
   /** 128 random bits as base64url. */
   readonly randomId: () => string;

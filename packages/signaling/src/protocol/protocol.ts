@@ -5,7 +5,8 @@ import { parseJson, read } from './schema.ts';
 export const SUBPROTOCOL = 'doyen.signal.v1';
 
 /**
- * The heartbeat frame. It is a fixed string so that a hibernating host can answer it automatically.
+ * The heartbeat frame. It is a fixed string so that a hibernating server can answer it
+ * automatically.
  */
 export const PING = '{"type":"ping"}';
 /** The response to {@link PING}. */
