@@ -31,7 +31,10 @@ function serialize(value: unknown, validate: Validate, seen: Set<Error>): Thrown
     validate(value);
     return { kind: 'value', value };
   }
-  const isExpanded = !seen.has(value) && seen.add(value).size <= MAX_NESTED_ERRORS;
+
+  const isNew = !seen.has(value);
+  seen.add(value);
+  const isExpanded = isNew && seen.size <= MAX_NESTED_ERRORS;
   // `stack` and `code` are inherited accessors on some platforms and classes.
   const keys = isExpanded ? new Set(['stack', 'code', ...Object.getOwnPropertyNames(value)]) : [];
   return {

@@ -70,7 +70,8 @@ export class Inspector {
     const reason = 'reason' in event ? ` (${event.reason})` : '';
     switch (event.type) {
       case 'change':
-        return `${event.leader ? `${this.#nameOf(event.leader)} leads epoch ${event.epoch}` : 'no leader'}${reason}`;
+        if (!event.leader) return `no leader${reason}`;
+        return `${this.#nameOf(event.leader)} leads epoch ${event.epoch}${reason}`;
       case 'termend':
         return `term ${event.epoch} ended${reason}`;
       case 'statechange':

@@ -29,7 +29,9 @@ export function preferVisible(engine: Engine, { afterMs }: PreferVisible): Featu
   };
   return {
     // Followers keep track too, or a new leader would start counting `afterMs` from zero.
-    onEvent: (event) => void ('member' in event && update()),
+    onEvent(event) {
+      if ('member' in event) update();
+    },
     propose() {
       const all = update();
       const own = all.find(({ member }) => member.link === 'self');

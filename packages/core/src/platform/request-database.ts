@@ -16,7 +16,11 @@ export function requestDatabase(
   const channel = new BroadcastChannel(`doyen-opening/${name}`);
   channel.onmessage = () => undefined;
   let remaining = PINGS;
-  const timer = setInterval(() => (remaining-- > 0 ? channel.postMessage(0) : stop()), PING_MS);
+  const timer = setInterval(() => {
+    remaining -= 1;
+    if (remaining >= 0) channel.postMessage(0);
+    else stop();
+  }, PING_MS);
   const stop = (): void => {
     clearInterval(timer);
     channel.close();

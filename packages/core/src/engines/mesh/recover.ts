@@ -27,7 +27,8 @@ export function recover(options: NamedOptions, engine: MeshEngine): void {
   }
   if (!store) return;
   const record = new StoredRecord({ store, key: `${cluster}\n${id}`, driver });
-  const storage = new ('elect' in election ? VoterStorage : EpochStorage)(driver, record);
+  const isVoted = 'elect' in election;
+  const storage = isVoted ? new VoterStorage(driver, record) : new EpochStorage(driver, record);
   engine.storage = storage;
   void storage.restore();
 }
