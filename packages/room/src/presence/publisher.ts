@@ -144,9 +144,8 @@ export class Publisher {
     // A former hub would greet every latecomer with a stale value.
     if (before && !isSameHub) send(this.#engine, before.hub, { type: 'withdraw' });
     // The hub may have acknowledged the value already, but not that more pages now depend on it.
-    if (route && !(isSameHub && before?.except.every((instance) => linked.includes(instance)))) {
-      this.#recipients.delete(route.hub.instance);
-    }
+    const hasLostLink = before?.except.some((instance) => !linked.includes(instance));
+    if (route && (!isSameHub || hasLostLink)) this.#recipients.delete(route.hub.instance);
   }
 
   #updatesFor(member: Member, hub: Member | undefined, instances: ReadonlySet<string>): Update[] {

@@ -37,7 +37,8 @@ export class LogFetcher {
     const sources = [...peers, coordinator].filter((each) => each !== env.self);
     // If nobody has the chunk, asking forever would keep an idle room busy (R19).
     if (request.attempts >= ROUNDS * sources.length || !request.retry.attempt(CHUNK_BYTES)) return;
-    if (request.attempts++ > 0) this.#turn += 1;
+    if (request.attempts > 0) this.#turn += 1;
+    request.attempts += 1;
     const source = sources[this.#turn % sources.length] as string;
     env.send(source, { type: 'fetch-chunk', ballot, number });
   }
