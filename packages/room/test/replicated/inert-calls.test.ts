@@ -1,6 +1,12 @@
 import { SERVER_ID } from '@doyen/core/internal';
 import { expect, test } from 'vitest';
+import {
+  EMPTY_CALLER_TABLE,
+  lastIdOf,
+  trimCallers,
+} from '../../src/replicated/protocol/callers.ts';
 import { instancePrefixOf } from '../../src/replicated/protocol/users.ts';
+import { NO_CHANGE } from '../../src/replicated/value/fingerprint.ts';
 import { junkOf } from '../fuzz/transfers.ts';
 import { usedRoom } from './named-room.ts';
 import { drive } from './room.ts';
@@ -53,7 +59,46 @@ test('D33a, D33b: many small calls do not add up to a heap of arrays', async () 
   await sim.run(1000);
   const echoCount = stored().split('"value":[[],').length - 1;
   expect(echoCount).toBeGreaterThan(0);
-  expect(echoCount).toBeLessThan(40);
+  // Each has the input twice, and together they get 256 KiB.
+  expect(echoCount).toBeLessThan((256 * 1024) / 1800);
+
+  await expect(drive(sim, ada.actions.quote(['A1']))).rejects.toMatchObject({ input: ['A1'] });
+});
+
+test('D33b: every row of a failed import gets its whole error', async () => {
+  const { sim, bob } = await usedRoom();
+  const rows = range(1000).map((at) => [String(at).padEnd(150)]);
+  const inputs = rows.map((row) => bob.actions.quote(row).catch(({ input }) => input));
+  expect(await drive(sim, Promise.all(inputs))).toEqual(rows);
+});
+
+test('D33c: forged replays leave few results for pages that never return', async () => {
+  const call = { name: 'echo', input: 'x'.repeat(30_000), fingerprint: NO_CHANGE };
+  const { sim, open, ada, stored } = await usedRoom();
+  const tap = new Wiretap(sim);
+  await ada.add('second');
+
+  for (const at of range(20)) {
+    const from = { id: 'bob', instance: `${instancePrefixOf('bob')}old${at}`, user: 'bob' };
+    const calls = [{ ...call, id: 1, from, time: 2 ** 50, isWaiting: true }];
+    tap.inject('bob', SERVER_ID, { type: 'replay', ballot: tap.ballotOf('bob'), calls });
+    await sim.run(200);
+  }
+
+  await open('dan').add('last');
+  expect(stored('dan')).toContain('old19');
+  expect(stored('dan').length).toBeLessThan(150_000);
+});
+
+test('R8: invented callers with long names cannot make a room too large to save', () => {
+  const callers = range(8000).map((index) => {
+    const instance = String(index).padEnd(500, '\x01');
+    return { instance, id: 1, index, time: index, outcomes: [] };
+  });
+
+  const table = trimCallers({ ...EMPTY_CALLER_TABLE, callers });
+  expect(JSON.stringify(table).length).toBeLessThan(3_000_000);
+  expect(lastIdOf(table, callers[0]?.instance as string, 0)).toBeNull();
 });
 
 test.each(['ignore', 'touch'] as const)(

@@ -71,6 +71,7 @@ export function namedRoom(options: NamedRoomOptions = {}) {
         addLater: (_, item: string, call: ActionContext) => call.after(500, 'add', item),
         addIn: (_, ms: number, call: ActionContext) => call.after(ms, 'add', `after ${ms} ms`),
         read: (_, { bytes = 0 }: { bytes?: number; padding?: string }) => 'x'.repeat(bytes),
+        echo: (_, input: unknown) => input,
         online: (_, __: undefined, call: ActionContext) => call.online,
       },
     });

@@ -1,11 +1,11 @@
-// What a room's server keeps of a call that has changed nothing (D33a, D33b).
+// What a room's server keeps of a call that has changed nothing (D33a to D33c).
 //
 // An application turns a visitor down by throwing or by returning early, and no action even sees a
 // replay that claims to have failed. Whatever such a call left behind, any visitor could make the
 // server store, hold in memory and send to every page.
 import * as v from 'valibot';
 import { isObject, type Json, sizeOf } from '../value/json.ts';
-import type { CallerTable, LoggedCall } from './snapshot.ts';
+import type { CallerRecord, CallerTable, LoggedCall, Outcome } from './snapshot.ts';
 
 /**
  * Returns the same object if the call is small. The schema limits its other fields to numbers and
@@ -30,17 +30,32 @@ export function lacksInput({ input }: LoggedCall): boolean {
  * Returns the error to keep until its caller has seen it. A validation error often contains the
  * input, and a visitor who never acknowledged any could fill the caller table with them.
  */
-export function abridgeError(error: Json, { callers }: CallerTable): Json {
-  if (sizeOf(error) > MAX_SERVER_ERROR_BYTES) return summarize(error);
+export function abridgeError(error: Json, table: CallerTable, caller?: CallerRecord): Json {
+  // Without this exception, such a visitor could spoil everyone else's ordinary errors.
+  if (isSmall(error) && !caller?.outcomes.length) return error;
 
+  const isTooLarge = sizeOf(error) > MAX_SERVER_ERROR_BYTES;
+  const isFull = unseenBytes(table, (outcome) => outcome.error) > MAX_UNSEEN_ERROR_BYTES;
+  return isTooLarge || isFull ? summarize(error) : error;
+}
+
+/**
+ * Whether to keep the outcome of a replay that has changed nothing. A visitor can invent pages that
+ * will never acknowledge one, and an action that declines often returns a part of its input.
+ */
+export function hasRoomForReplay(outcome: object, table: CallerTable): boolean {
+  return sizeOf(outcome) + unseenBytes(table, (each) => each) <= MAX_INERT_REPLAY_BYTES;
+}
+
+/** Adds up one part of each outcome that its caller has yet to acknowledge. */
+function unseenBytes({ callers }: CallerTable, partOf: (outcome: Outcome) => unknown): number {
   let bytes = 0;
   for (const { outcomes } of callers) {
-    for (const outcome of outcomes) {
-      if (outcome.error !== undefined) bytes += sizeOf(outcome.error);
-      if (bytes > MAX_UNSEEN_ERROR_BYTES) return summarize(error);
+    for (const part of outcomes.map(partOf)) {
+      if (part !== undefined) bytes += sizeOf(part);
     }
   }
-  return error;
+  return bytes;
 }
 
 /**
@@ -98,6 +113,7 @@ const OMITTED_ERROR = {
 const MAX_INERT_BYTES = 1024;
 const MAX_INERT_CONTAINERS = 32;
 const MAX_SERVER_ERROR_BYTES = 16 * 1024;
-const MAX_UNSEEN_ERROR_BYTES = 64 * 1024;
+const MAX_UNSEEN_ERROR_BYTES = 256 * 1024;
+const MAX_INERT_REPLAY_BYTES = 64 * 1024;
 const SUMMARY_LENGTH = 500;
 const SUMMARY_FIELDS = 4;

@@ -4,6 +4,8 @@
 // Every page load is a new caller, and a device that returns after weeks needs to know about all of
 // them. So the table has two parts. Recent callers have records, which a step updates. The others
 // are *retired* in groups that never change again, and that take about 24 bytes per caller.
+//
+// docs/internals/AT-MOST-ONCE.md states the table's invariant, and what depends on it.
 import { sizeOf } from '../value/json.ts';
 import type {
   CallerRecord,
@@ -98,6 +100,8 @@ export function trimCallers<Table extends CallerTable>(table: Table): Table {
   }
   while (result.callers.length > MAX_CALLER_RECORDS) result = retireGroup(result);
   while (result.retired.length > MAX_RETIRED_GROUPS) result = forgetGroup(result);
+  // Real instances never reach this limit. Invented ones could make the state too large to save.
+  while (sizeOf(result.retired) > MAX_RETIRED_BYTES) result = forgetGroup(result);
   return result;
 }
 
@@ -143,4 +147,5 @@ const RECORD_TIME_MS = 1000;
 const GROUP_SIZE = 128;
 export const MAX_CALLER_RECORDS = 384;
 export const MAX_RETIRED_GROUPS = 64;
+const MAX_RETIRED_BYTES = 1024 * 1024;
 const MAX_CALLER_TABLE_BYTES = 4 * 1024 * 1024;
