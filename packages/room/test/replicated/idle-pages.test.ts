@@ -135,6 +135,19 @@ describe('a fork', () => {
     expect(room.cat.value).toEqual(['ada: first', `${room[who].user}: offline`]);
   });
 
+  it('D22b, D26: does not start for a final call, which rejects immediately', async () => {
+    const { sim, bob, sibling, restart } = await roomWithSibling();
+    sim.crash(SERVER_ID);
+    await sim.run(60_000);
+
+    for (const page of [bob, sibling]) {
+      const call = page.actions.add('final', { final: true });
+      await expect(drive(sim, call, 10)).rejects.toThrow('did not run: it is final');
+    }
+    await sim.run(1000);
+    expect(await restart()).toEqual([]);
+  });
+
   it("D22b: starts although a sibling's first request is lost", async () => {
     const { sim, ada, sibling } = await roomWithSibling();
     sim.crash(SERVER_ID);
