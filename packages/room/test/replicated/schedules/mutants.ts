@@ -309,7 +309,13 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R13: a new call overtakes the backlog',
     profile: 'rooms-backlogs',
     seed: 1,
-    edits: [[CLIENT, 'return this.#sendBacklog(', 'this.#sendBacklog(']],
+    edits: [
+      [
+        CLIENT,
+        'this.#sendBacklog(published.ballot);\n      return;',
+        'this.#sendBacklog(published.ballot);',
+      ],
+    ],
   },
   {
     name: 'R13: a call is replayed once for each holder',
