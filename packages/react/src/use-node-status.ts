@@ -2,7 +2,8 @@ import type { DoyenNode, NodeState } from '@doyen/core';
 import { useCallback, useSyncExternalStore } from 'react';
 
 /**
- * Subscribes to a node's `state`.
+ * Subscribes to a node's `state`: `joining`, `joined`, `isolated` (probably offline), `left` or
+ * `failed`.
  *
  * @param node - The result of {@link useNode} or `join()`. Only the latter can render as
  * `'failed'`, because `useNode()` throws the failure to an error boundary.

@@ -1,6 +1,4 @@
 // Waits that another layer or package computes its own from. Every other wait lives beside its use.
-// Those that `internal.ts` exports are typed as `number`, or tuning one would change a released
-// declaration.
 
 /** The default interval between pings on a link. */
 export const DEFAULT_HEARTBEAT_MS: number = 1000;

@@ -49,7 +49,10 @@ export interface InspectedMember
 /** A service in an {@link Inspection}. */
 export interface InspectedService {
   readonly name: string;
-  /** `waiting`: no leader has announced a status. `missing`: the leader does not define it. */
+  /**
+   * The service's state on the leader. It is `waiting` until a leader has reported one, and
+   * `missing` if the leader has not defined this service.
+   */
   readonly status: 'waiting' | 'missing' | 'opening' | 'opened' | 'failed' | 'closed';
   /** The message of the factory's error, if the status is `failed`. */
   readonly error: string | null;

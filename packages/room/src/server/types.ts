@@ -67,15 +67,17 @@ export interface BaseServerOptions<State, A extends Actions<State>>
    */
   readonly trustMembers?: boolean;
   /**
-   * The origins whose pages may connect, and use their visitor's cookies unless this is `'*'`.
-   * @defaultValue the server's own, and on localhost without a proxy, any local port
+   * The origins whose pages may connect, such as `['https://app.example']`. With `'*'`, any page
+   * may connect, but `authorize` receives no cookies from pages of other origins.
+   * @defaultValue the server's own origin. On localhost without a proxy, any local port is allowed.
    */
   readonly origins?: Origins;
   /**
-   * Called when `authorize`, `onChange` or the storage fails, and with a room's other faults: up to
-   * five different ones of each code in a minute. The code `violation` means that a visitor's
-   * message was malformed or too large, and has been dropped. An error that an action throws goes
+   * Called when `authorize`, `onChange` or the storage fails. An error that an action throws goes
    * only to its caller.
+   *
+   * It also receives a room's other faults, limited to five different ones per code per minute. The
+   * code `violation` means that a visitor's message was dropped as malformed or too large.
    * @defaultValue `console.error`, with the room's id and name
    */
   readonly onError?: (error: unknown, context: RoomErrorContext) => void;

@@ -29,8 +29,8 @@ export interface JoinTabsOptions {
    */
   readonly hangTimeoutMs?: number;
   /**
-   * Makes a leader that has been hidden for `afterMs` hand over to a tab that has been visible for
-   * at least as long.
+   * Moves leadership out of hidden tabs. A leader that has been hidden for `afterMs` milliseconds
+   * hands over to a tab that has been visible for at least as long.
    * @defaultValue disabled
    */
   readonly preferVisible?: { readonly afterMs: number };

@@ -56,13 +56,15 @@ export type FeedFactory<Api, Event = unknown> = (context: FeedContext<Event>) =>
 export interface FeedOptions<Api, Keyed extends boolean>
   extends Omit<SharedOptions<Api, undefined, Keyed>, 'initial'> {
   /**
-   * Orders two cursors, as for `sort()`. Pass it only if cursors always grow and each names a
-   * single event. A snapshot's cursor then need not be an event's, as with a sequence number that
-   * several feeds share. Without it, such a snapshot costs an extra connection until the next
-   * event.
+   * Orders two cursors, like the callback of `sort()`. Pass it only if cursors always increase, and
+   * no two events have the same one.
    *
-   * If it throws or does not return a number, the listener's `onError` is called, and the server
-   * is asked instead.
+   * It helps when a snapshot's cursor may match none of this feed's events, as when several feeds
+   * share one sequence number. Without `compare`, Doyen cannot tell whether such a snapshot is
+   * behind, so it keeps an extra connection open until the next event.
+   *
+   * If it throws or does not return a number, Doyen calls the listener's `onError`, and asks the
+   * server to replay from the listener's cursor instead.
    * @defaultValue cursors are only compared for equality
    * @example
    * compare: (a, b) => Number(a) - Number(b)
