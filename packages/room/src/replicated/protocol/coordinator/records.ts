@@ -59,8 +59,10 @@ export function logEntryOf({ call, isReplay, execution, old }: FinishedCall): Lo
 }
 
 /**
- * The limit keeps a replay from a wild clock from becoming the horizon, which would shut out every
- * later replay.
+ * A replay can come from a fork whose clock is ahead. Its record takes that later time, or a second
+ * replay would look like a new call once the caller is forgotten. The limit keeps a wild clock from
+ * becoming the horizon, which would shut out every later replay of an unknown caller. See
+ * docs/internals/AT-MOST-ONCE.md for the gap that this leaves.
  */
 function recordTimeOf(snapshot: OpenSnapshot, call: LoggedCall): number {
   const time = Math.max(snapshot.time, Math.min(call.time, snapshot.time + MAX_FORK_SKEW_MS));
