@@ -32,6 +32,6 @@ export default defineConfig({
     optimizeDeps: { entries: ['.vitepress/home/member-worker.ts'] },
     worker: { format: 'es' },
     // The largest chunk is the search index, which loads on demand.
-    build: { target: 'es2022', chunkSizeWarningLimit: 1_500 },
+    build: { target: 'es2022', chunkSizeWarningLimit: 2_000 },
   },
 });
