@@ -20,6 +20,7 @@ export function useLeader(node: DoyenNode | null): Member | null {
     },
     [node],
   );
+
   return useSyncExternalStore(
     subscribe,
     () => node?.leadership.current ?? null,

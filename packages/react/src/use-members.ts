@@ -17,6 +17,7 @@ export function useMembers(node: DoyenNode | null): readonly Member[] {
 
 function createStore(node: DoyenNode | null) {
   let members = NONE;
+
   return {
     subscribe(changed: () => void): () => void {
       for (const type of EVENTS) node?.addEventListener(type, changed);

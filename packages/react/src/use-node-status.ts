@@ -19,6 +19,7 @@ export function useNodeStatus(node: DoyenNode | null): NodeState {
     },
     [node],
   );
+
   return useSyncExternalStore(
     subscribe,
     () => node?.state ?? 'joining',

@@ -13,6 +13,7 @@ export function useSelection<Store extends Source>(
 ): unknown {
   // Keeps an equal selection's identity when an inline selector resets the cache below.
   const rendered = useRef<{ store: unknown; selection: unknown } | null>(null);
+
   const getSelection = useMemo(() => {
     // React would rerender forever if the same value produced a new selection on every read.
     let cached: { value: unknown; selection: unknown } | undefined;
@@ -20,6 +21,7 @@ export function useSelection<Store extends Source>(
       if (!store) return undefined;
       const value = store[property];
       if (cached && cached.value === value) return cached.selection;
+
       const previous = cached ?? (rendered.current?.store === store ? rendered.current : null);
       const next = selector ? selector(value as never) : value;
       const isUnchanged = previous && isEqual(previous.selection as never, next as never);
@@ -27,6 +29,7 @@ export function useSelection<Store extends Source>(
       return cached.selection;
     };
   }, [store, property, selector, isEqual]);
+
   const selection = useSyncExternalStore(store?.subscribe ?? ignore, getSelection, getSelection);
   useEffect(() => {
     rendered.current = { store, selection };

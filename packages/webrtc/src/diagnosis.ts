@@ -19,6 +19,7 @@ export function diagnose({ servers, candidateTypes, isTurnRejected }: IceReport)
   if (hasTurnServer(servers)) {
     return "the TURN server provided no relay. Check the TURN server's address, credentials and open ports";
   }
+
   if (servers.length === 0) {
     return 'no STUN or TURN server is configured, so peers must be on one network, and browsers also need it to allow multicast (mDNS). See iceServers';
   }

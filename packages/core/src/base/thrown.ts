@@ -48,6 +48,7 @@ function serialize(value: unknown, validate: Validate, seen: Set<Error>): Thrown
 
 function serializeField(error: Error, key: string, validate: Validate, seen: Set<Error>): Field[] {
   if (key === 'message' || !(key in error)) return [];
+
   try {
     const value = key === 'stack' ? truncate(error.stack) : Reflect.get(error, key);
     const isEnumerable = Object.prototype.propertyIsEnumerable.call(error, key);

@@ -35,6 +35,7 @@ export class Table {
     const count = rows.length > maxRows ? `${maxRows} of ${rows.length}` : rows.length;
     this.root.hidden = rows.length === 0;
     setText(this.#caption, `${this.#title} (${count})`);
+
     while (body.rows.length > shown.length) body.deleteRow(-1);
     for (const [index, texts] of shown.entries()) {
       const row = body.rows[index] ?? body.insertRow();

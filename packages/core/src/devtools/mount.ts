@@ -37,10 +37,12 @@ export interface DevtoolsOptions {
 export function mountDevtools(options: DevtoolsOptions = {}): () => void {
   checkOptions(RULES, options, 'mountDevtools()');
   if (!globalThis.document) return () => undefined;
+
   const { nodes, target, nameOf = String } = options;
   const empty = element('p', {}, 'Nothing is open. Use a shared() resource, or pass { nodes }.');
   const legend = element('p', { class: 'quiet' }, LEGEND);
   const panel = element('details', { open: '' }, element('summary', {}, TITLE), legend, empty);
+
   const views = new Map<DoyenNode, NodeView>();
   const refresh = (): void => {
     const current = nodes ?? [...sharedNodes()].sort((a, b) => a.cluster.localeCompare(b.cluster));
@@ -49,6 +51,7 @@ export function mountDevtools(options: DevtoolsOptions = {}): () => void {
       view.remove();
       views.delete(node);
     }
+
     let previous: Element = empty;
     for (const node of current) {
       const view = views.get(node) ?? new NodeView(node, nameOf);
@@ -57,15 +60,19 @@ export function mountDevtools(options: DevtoolsOptions = {}): () => void {
       views.set(node, view);
       if (panel.open) view.refresh();
     }
+
     empty.hidden = current.length > 0;
     legend.hidden = current.length === 0;
   };
+
   refresh();
   panel.addEventListener('toggle', refresh);
+
   const shadowHost = isolate(
     element('section', { 'aria-label': TITLE, class: target ? 'inline' : 'floating' }, panel),
   );
   (target ?? document.body ?? document.documentElement).append(shadowHost);
+
   // Polling adds no cost to calls, and a `fault` listener would silence the node's warnings.
   const timer = setInterval(refresh, REFRESH_MS);
   return () => {

@@ -26,6 +26,7 @@ export class NodeView {
   constructor(node: DoyenNode, nameOf: (memberId: string) => string) {
     this.#node = node;
     this.#nameOf = nameOf;
+
     const title = titleOf(node.cluster);
     const tables = [
       this.#members,
@@ -37,6 +38,7 @@ export class NodeView {
       this.#handovers,
       this.#faults,
     ];
+
     this.root = element(
       'div',
       { class: 'node', role: 'group', 'aria-label': title },
@@ -46,6 +48,7 @@ export class NodeView {
       this.#error,
       ...tables.map(({ root }) => root),
     );
+
     this.#button.addEventListener('click', () => this.#onClick());
     // Only a leader can transfer, so panels ask each other. Other devices cannot use this channel.
     this.#channel = new BroadcastChannel(`doyen-devtools/${node.cluster}`);
@@ -63,16 +66,19 @@ export class NodeView {
     const inspection = this.#node.inspect();
     const { leader, members, services, pendingCalls, changes, faults } = inspection;
     const obstacle = this.#obstacle(inspection);
+
     setText(this.#headline, this.#headlineOf(inspection));
     const isRequested = inspection.epoch === this.#requestedEpoch;
     setText(this.#hint, obstacle ?? (isRequested ? REQUESTED : ''));
     // Unlike `disabled`, this keeps the keyboard focus on the button after a handover.
     this.#button.setAttribute('aria-disabled', String(obstacle !== undefined));
+
     this.#members.show(members.map((member) => this.#memberRow(member, member.id === leader?.id)));
     this.#unreachable.show(
       inspection.unreachable.map((id) => [this.#nameOf(id), 'listed by signaling, no route']),
       MAX_ROWS,
     );
+
     this.#services.show(
       services.map(({ name, status, error }) => [name, error ? `${status}: ${error}` : status]),
     );
@@ -83,6 +89,7 @@ export class NodeView {
         `${committedActions} committed, ${pendingActions} pending`,
       ]),
     );
+
     const callRows = pendingCalls.map(({ service, method, status, ageMs }) => [
       `${service}.${method}()`,
       status,
@@ -99,6 +106,7 @@ export class NodeView {
       `to ${this.#nameOf(target)}: ${outcome}${error ? ` (${error})` : ''}`,
     ]);
     const faultRows = faults.map(({ at, code, message }) => [timeOf(at), `${code}: ${message}`]);
+
     this.#calls.show(callRows, MAX_ROWS);
     this.#changes.show(changeRows.reverse(), MAX_ROWS);
     this.#handovers.show(handoverRows.reverse(), MAX_ROWS);
@@ -121,6 +129,7 @@ export class NodeView {
       visibility === 'hidden' && visibility,
       !candidate && 'cannot lead',
     ];
+
     return [
       `${this.#nameOf(id)}${link === 'self' ? ' (this tab)' : ''}`,
       page ?? describeRoute(member),

@@ -29,6 +29,7 @@ export function fetchGuard(
 ): (request: Request) => Promise<Response> {
   const guard = new HttpGuard(options, 'fetchGuard()');
   checkValue('handler', handler, FUNCTION, 'fetchGuard()');
+
   return async (request) => {
     const answer = await guard.answer<Response>({
       request,

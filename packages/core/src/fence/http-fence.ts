@@ -101,6 +101,7 @@ function refusalOf(response: Response, operation: FenceRequest): Error | undefin
     const verdict = isVerdict(refused) ? refused : impliedVerdict(operation.token, highestEpoch);
     return new FencedError(operation.token, { verdict, highestEpoch });
   }
+
   if (refused === null) return undefined;
   const code = refused === 'bad-token' || refused === 'busy' ? refused : 'fence-failed';
   return new DoyenError(

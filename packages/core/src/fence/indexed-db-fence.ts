@@ -80,6 +80,7 @@ class IndexedDbFence implements FunctionFence<IDBTransaction> {
   ): Promise<Result> {
     const checked = checkToken(token);
     checkEffect(effect);
+
     const { resource, cluster } = this.#options;
     const transaction = this.#transaction('readwrite');
     const marks = transaction.objectStore(MARKS);
@@ -122,12 +123,14 @@ async function inTransaction<Result>(
       reject(new DoyenError('storage-failed', message, { cause: transaction.error }));
     };
   });
+
   const working = work();
   let failure: { readonly reason: unknown } | undefined;
   working.catch((reason: unknown) => {
     failure = { reason };
     abort(transaction);
   });
+
   try {
     await ended;
   } catch (aborted) {

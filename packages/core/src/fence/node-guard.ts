@@ -52,6 +52,7 @@ export function nodeGuard<Request extends NodeRequest, Response extends NodeResp
 ): (request: Request, response: Response) => Promise<void> {
   const guard = new HttpGuard(options, 'nodeGuard()');
   checkValue('handler', handler, FUNCTION, 'nodeGuard()');
+
   return async (request, response) => {
     const header = request.headers[FENCE_HEADER];
     try {
@@ -88,6 +89,7 @@ async function withSlowReaderTimeout(
     if (response.writableLength >= response.writableHighWaterMark) waitedSeconds += 1;
     if (waitedSeconds >= MAX_ANSWER_SECONDS) response.destroy();
   }, 1000);
+
   try {
     await handled();
   } finally {

@@ -79,6 +79,7 @@ class RedisFence implements Fence<readonly RedisCommand[], readonly unknown[]> {
   async admit(token: FencingToken, effect: readonly RedisCommand[]): Promise<readonly unknown[]> {
     const { cluster, epoch, holder } = checkToken(token);
     checkEffect(effect);
+
     const keys = effect.flatMap(([, key]) => (key === undefined ? [] : [String(key)]));
     const words = effect.flatMap((command) => [command.length, ...command].map(String));
     const { key, cluster: only = '' } = this.#options;
@@ -86,6 +87,7 @@ class RedisFence implements Fence<readonly RedisCommand[], readonly unknown[]> {
       [key, ...keys],
       [...[cluster, String(epoch), holder, only], ...words],
     );
+
     if (verdict === 'admitted') return detail as unknown[];
     throw new FencedError(token, { verdict, highestEpoch: Number(detail) });
   }
@@ -105,12 +107,14 @@ class RedisFence implements Fence<readonly RedisCommand[], readonly unknown[]> {
       if (isUnknownScript(error)) return this.#send('EVAL', REDIS_SCRIPT, ...args);
       throw error;
     });
+
     if (!Array.isArray(reply)) {
       throw new DoyenError(
         'fence-failed',
         `redisFence(): expected an array reply from Redis, got ${formatValue(reply)}`,
       );
     }
+
     const [verdict, detail] = reply;
     if (verdict === 'corrupt') storedMark(undefined);
     return [verdict, detail];

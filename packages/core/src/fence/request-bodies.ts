@@ -37,10 +37,12 @@ export class RequestBodies {
     let bytes = new Uint8Array(0);
     let sizeBytes = 0;
     let refusal: Error | undefined;
+
     const resize = (size: number) => {
       this.#heldBytes += size - sizeBytes;
       sizeBytes = size;
     };
+
     const add = (chunk: Uint8Array) => {
       refusal ??= this.#refusalOf(sizeBytes + chunk.byteLength, chunk.byteLength);
       if (refusal) {
@@ -48,11 +50,13 @@ export class RequestBodies {
         resize(0);
         return false;
       }
+
       bytes = ensureCapacity(bytes, sizeBytes + chunk.byteLength);
       bytes.set(chunk, sizeBytes);
       resize(sizeBytes + chunk.byteLength);
       return true;
     };
+
     try {
       await readBody(add).catch(throwInterrupted);
       if (refusal) throw refusal;

@@ -117,6 +117,7 @@ export class Channels {
         `channel(): cannot open ${formatValue(name)}: a node has at most ${MAX_CHANNEL_COUNT} channels.`,
       );
     }
+
     // Wait a microtask after the first listener, so that the application can add the others.
     const open = () => queueMicrotask(() => this.#open(name));
     const channel = new Channel(this.sender(name, 0), open);
@@ -132,6 +133,7 @@ export class Channels {
         `channel(): the name ${formatValue(name)} is reserved. Choose another one.`,
       );
     }
+
     return {
       name,
       send: (memberId, data) => this.#send(name, memberId, data, epoch),
@@ -153,6 +155,7 @@ export class Channels {
       this.report(message);
       return true;
     }
+
     const sizeBytes = data.length + WAITING_OVERHEAD_BYTES;
     if (this.#waitingBytes + sizeBytes > MAX_WAITING_BYTES) return false;
     this.#waiting.push(message);

@@ -41,6 +41,7 @@ export class AbortableEventTarget extends EventTarget {
       super.addEventListener(type, listener, options);
       return;
     }
+
     const { signal, ...others } = options;
     if (signal.aborted) return;
     super.addEventListener(type, listener, others);

@@ -47,6 +47,7 @@ export class Inspector {
 
   inspect(): Omit<Inspection, 'cluster' | 'id' | 'replicas' | keyof ServiceInspection> {
     const { state, epoch, leader, members, unreachable = [] } = this.#engine;
+
     return {
       state,
       epoch,

@@ -14,12 +14,14 @@ export class ListenerTracker {
   wrap<E extends Event>(listener: Listener<E>): Listener<E> {
     const known = this.#wrappers.get(listener);
     if (known) return known;
+
     const heard = this.#heard;
     function wrapper(this: EventTarget, event: Event): void {
       heard.add(event);
       if (typeof listener === 'function') listener.call(this, event as E);
       else listener.handleEvent(event as E);
     }
+
     // Node.js implements `once` and `signal` by passing the wrapper to `removeEventListener()`.
     this.#wrappers.set(listener, wrapper).set(wrapper, wrapper);
     return wrapper;

@@ -7,6 +7,7 @@ import { byteLength, formatValue } from '../base/validation.ts';
  */
 export function plainMeta(meta: unknown, operation: string): unknown {
   if (meta === undefined) return undefined;
+
   let json: string | undefined;
   try {
     json = JSON.stringify(meta);
@@ -21,11 +22,13 @@ export function plainMeta(meta: unknown, operation: string): unknown {
   if (json === undefined) {
     throw new TypeError(`${operation}: meta must be JSON, got ${formatValue(meta)}`);
   }
+
   const sizeBytes = byteLength(json);
   if (sizeBytes > MAX_META_BYTES) {
     throw new RangeError(
       `${operation}: meta must be at most ${MAX_META_BYTES} bytes of JSON, got ${sizeBytes}`,
     );
   }
+
   return JSON.parse(json);
 }

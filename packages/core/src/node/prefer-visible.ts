@@ -27,6 +27,7 @@ export function preferVisible(engine: Engine, { afterMs }: PreferVisible): Featu
     );
     return [...observations.values()];
   };
+
   return {
     // Followers keep track too, or a new leader would start counting `afterMs` from zero.
     onEvent(event) {
@@ -36,12 +37,14 @@ export function preferVisible(engine: Engine, { afterMs }: PreferVisible): Featu
       const all = update();
       const own = all.find(({ member }) => member.link === 'self');
       if (own?.member.visibility !== 'hidden') return undefined;
+
       const visible = all
         .filter(({ member }) => member.visibility === 'visible')
         .sort((a, b) => a.since - b.since);
       const dueAt = ({ since }: Observation) => Math.max(own.since, since) + afterMs;
       const now = engine.platform.now();
       const waiting = visible.find((each) => dueAt(each) > now);
+
       return {
         reason: 'hidden',
         targets: visible.filter((each) => dueAt(each) <= now).map(({ member }) => member),

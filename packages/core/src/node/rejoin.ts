@@ -13,9 +13,11 @@ export async function rejoin<Node extends DoyenNode>(
   create: () => Node,
 ): Promise<Node> {
   if (id === undefined) return create();
+
   const key = `${cluster}\n${id}`;
   const retiring = nodes.get(key)?.retiring;
   if (retiring) await retiring;
+
   const node = create();
   nodes.set(key, node);
   node.engine.lifetime.signal.addEventListener('abort', () => {

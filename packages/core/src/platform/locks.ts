@@ -35,6 +35,7 @@ export async function hold(
   waitMs = GRANT_MS,
 ): Promise<() => void> {
   const { promise: granted, resolve: grant, reject: refuse } = withResolvers<() => void>();
+
   const patience = new AbortController();
   // After a long task, an overdue timer can fire before the grant that has been waiting behind it.
   // With a series of timers, the long task uses up only one of them.
@@ -44,6 +45,7 @@ export async function hold(
     else timer = setTimeout(() => wait(slices - 1), waitMs / WAIT_SLICES);
   };
   wait(WAIT_SLICES);
+
   const { promise: released, resolve: release } = withResolvers<void>();
   let isHeld = false;
   const holding = locks.request(name, { signal: patience.signal }, () => {
@@ -52,6 +54,7 @@ export async function hold(
     return released;
   });
   holding.catch((error: unknown) => (isHeld ? lost() : refuse(error)));
+
   try {
     return await granted;
   } finally {
@@ -71,6 +74,7 @@ export function whenFree(locks: Locks, name: string, signal: AbortSignal, free: 
       });
     }
   };
+
   // Aborting rejects the request. After any other rejection, heartbeats still detect a failure.
   locks.request(name, { mode: 'shared', signal }, onGranted).catch(() => undefined);
 }

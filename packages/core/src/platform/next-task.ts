@@ -6,6 +6,7 @@ export function nextTask(callback: () => void): void {
     setTimeout(callback);
     return;
   }
+
   const { port1, port2 } = new MessageChannel();
   port1.onmessage = () => {
     port1.close();

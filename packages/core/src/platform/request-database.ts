@@ -13,6 +13,7 @@ export function requestDatabase(
 ): IDBOpenDBRequest {
   const request = factory.open(name, version);
   if (!('onpagehide' in globalThis)) return request;
+
   const channel = new BroadcastChannel(`doyen-opening/${name}`);
   channel.onmessage = () => undefined;
   let remaining = PINGS;
@@ -25,6 +26,7 @@ export function requestDatabase(
     clearInterval(timer);
     channel.close();
   };
+
   request.addEventListener('success', stop);
   request.addEventListener('error', stop);
   return request;

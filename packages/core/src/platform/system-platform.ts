@@ -9,6 +9,7 @@ import { WorkerTimer } from './worker-timer.ts';
 export function systemPlatform(): Platform {
   let notify: (kind: Lifecycle) => void = () => undefined;
   const timers = new WorkerTimer();
+
   return {
     now: sleepAwareClock(
       () => performance.now(),
@@ -46,6 +47,7 @@ export function sleepAwareClock(
 ): () => number {
   let aheadMs = wall() - monotonic();
   let asleepMs = 0;
+
   return () => {
     const now = monotonic();
     const gapMs = wall() - now - aheadMs;

@@ -12,6 +12,7 @@ function checkedJournal(key: string, open: (key: string) => Journal): Journal {
   checkKey(key);
   const journal = open(key);
   let isClosed = false;
+
   const attempt = async <T>(verb: string, operation: () => Promise<T>): Promise<T> => {
     try {
       if (isClosed) throw new Error('the handle is closed');
@@ -22,6 +23,7 @@ function checkedJournal(key: string, open: (key: string) => Journal): Journal {
       throw new DoyenError('storage-failed', message, { cause });
     }
   };
+
   return {
     read: () => attempt('read', () => journal.read()),
     async append(entry) {

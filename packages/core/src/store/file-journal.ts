@@ -104,6 +104,7 @@ export class FileJournal implements Journal {
         (error: unknown) => (isMissing(error) ? null : Promise.reject(error)),
       );
       if (this.#cursor && !scan) throw new Error(`${this.#path} was deleted`);
+
       // A writer may have crashed between its rename and its sync.
       if (!scan || scan.end.header.generation !== this.#cursor?.header.generation) {
         await syncFolder(this.#place);
@@ -116,16 +117,19 @@ export class FileJournal implements Journal {
     const header = await this.#readHeader(file);
     const cursor = this.#cursor;
     if (cursor && cursor.header.id !== header.id) return null;
+
     const start =
       cursor?.header.generation === header.generation
         ? cursor
         : { position: header.base, offset: HEADER_BYTES };
     const { size } = await file.stat();
     if (size < start.offset) throw this.#corruptAt(size);
+
     const bytes = await readBytes(file, { offset: start.offset, length: size - start.offset });
     const { texts, length, isDamaged } = await decodeLines(bytes);
     const end = { header, position: start.position + texts.length, offset: start.offset + length };
     if (isDamaged || end.position === header.base) throw this.#corruptAt(end.offset);
+
     // The caller will rely on these entries, and their writer may have crashed before its sync.
     if (texts.length > 0) await file.sync();
     const unread = texts.slice(Math.max(0, (cursor?.position ?? 0) - start.position));
@@ -151,6 +155,7 @@ export class FileJournal implements Journal {
       await this.#truncate(end.offset).catch(() => undefined);
       throw error;
     });
+
     if (size !== end.offset + line.length) {
       throw new Error(`another process wrote to ${this.#path}. Give each node its own file.`);
     }
@@ -170,6 +175,7 @@ export class FileJournal implements Journal {
     const tempPath = `${this.#path}.tmp`;
     const title = `${FORMAT} ${header.id} ${header.generation} ${header.base}`;
     const firstLine = await encodeLine(first);
+
     try {
       await withFile(files.open(tempPath, 'w'), async (file) => {
         await file.writeFile(await encodeLine(title.padEnd(TITLE_LENGTH)));
@@ -183,6 +189,7 @@ export class FileJournal implements Journal {
       await files.unlink(tempPath).catch(() => undefined);
       throw error;
     }
+
     await syncFolder(this.#place);
     this.#cursor = { header, position: header.base + 1, offset: HEADER_BYTES + firstLine.length };
   }

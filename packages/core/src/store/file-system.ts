@@ -39,6 +39,7 @@ export function placeOf(path: string): FilePlace | null {
   const files = process?.getBuiltinModule?.('node:fs/promises') as FileSystem | undefined;
   const paths = process?.getBuiltinModule?.('node:path') as NodePath | undefined;
   if (!process || !files || !paths) return null;
+
   const absolute = paths.resolve(path);
   const isWindows = process.platform === 'win32';
   return {
@@ -101,6 +102,7 @@ function withRenameRetries(files: FileSystem): FileSystem {
       await new Promise((resolve) => setTimeout(resolve, RENAME_RETRY_MS));
     }
   }
+
   return { ...files, rename };
 }
 

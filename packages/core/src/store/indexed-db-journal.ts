@@ -122,10 +122,12 @@ class IndexedDbJournal implements Journal {
     );
     const database = await this.#database;
     if (this.#isEvicted) throw new EvictionError();
+
     const { durability } = this.#options;
     const transaction = database.transaction(ENTRIES, mode, { durability });
     const requests = issue(transaction.objectStore(ENTRIES));
     transaction.commit();
+
     try {
       await untilCommitted(transaction);
     } catch (error) {
@@ -135,6 +137,7 @@ class IndexedDbJournal implements Journal {
       }
       throw error;
     }
+
     // A request can fail too late to abort a transaction that was committed explicitly.
     for (const { error } of requests) if (error) throw error;
     return requests;

@@ -22,6 +22,7 @@ export async function decodeLines(bytes: Uint8Array<ArrayBuffer>): Promise<Decod
   const decoder = new TextDecoder();
   const texts: string[] = [];
   let length = 0;
+
   while (length < bytes.length) {
     const rest = bytes.subarray(length);
     const prefix = decoder.decode(rest.subarray(0, PREFIX_BYTES));
@@ -29,9 +30,11 @@ export async function decodeLines(bytes: Uint8Array<ArrayBuffer>): Promise<Decod
     if (prefix !== (await prefixOf(body))) {
       return { texts, length, isDamaged: !isTorn(rest, prefix) };
     }
+
     texts.push(JSON.parse(decoder.decode(body)));
     length += PREFIX_BYTES + body.length;
   }
+
   return { texts, length, isDamaged: false };
 }
 

@@ -45,6 +45,7 @@ class MediumStore implements Store {
     checkKey(key);
     checkRecord('next', next);
     if (previous !== null) checkRecord('previous', previous);
+
     // Copy before the first await, so that the caller can reuse its buffers immediately.
     const [put, expected] = [copyOf(next), previous && copyOf(previous)];
     const failure = `${named(key)} cannot be written, and may hold the old or the new bytes`;
@@ -64,10 +65,12 @@ class MediumStore implements Store {
         `At most ${MAX_WAITING} reads and writes may wait for a store; nothing was changed.`,
       );
     }
+
     this.#waitingCount += 1;
     const turn = this.#last.then(act).finally(() => {
       this.#waitingCount -= 1;
     });
+
     // The caller gets the failure below, which must not fail the next operation too.
     this.#last = turn.catch(() => undefined);
     return turn.catch((cause: unknown) => {

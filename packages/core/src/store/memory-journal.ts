@@ -16,6 +16,7 @@ export class MemoryJournals {
   open(key: string, disk: JournalDisk = async (_kind, operation) => operation()): Journal {
     let log: Log = { entries: [] };
     let cursor = 0;
+
     const use = <T>(kind: 'read' | 'write', operation: () => T): Promise<T> =>
       disk(kind, () => {
         if (cursor === 0) {
@@ -25,12 +26,14 @@ export class MemoryJournals {
         }
         return operation();
       });
+
     const unread = () => log.entries.filter(({ position }) => position > cursor);
     const read = (): string[] => {
       const entries = unread();
       cursor = entries.at(-1)?.position ?? cursor;
       return entries.map(({ text }) => text);
     };
+
     return {
       read: () => use('read', read),
       append: (text) =>

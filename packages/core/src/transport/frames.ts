@@ -59,9 +59,11 @@ export class Reassembler {
     const lane = head & 1;
     const parts = this.#parts[lane];
     const length = (this.#lengths[lane] ?? 0) + bytes.length - 1;
+
     // Only the last frame may be short. Otherwise empty frames could grow the list without bound.
     const isShort = head & MORE && bytes.length < MAX_FRAME_BYTES;
     if (!parts || !(head < 4) || isShort || length > MAX_WHOLE_BYTES) return 'malformed';
+
     // Create a plain view, even if the input is a subclass such as Buffer.
     parts.push(new Uint8Array(bytes.buffer, bytes.byteOffset + 1, bytes.length - 1));
     this.#lengths[lane] = head & MORE ? length : 0;

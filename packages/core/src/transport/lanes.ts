@@ -96,6 +96,7 @@ export class Lanes {
   #next(): Uint8Array | undefined {
     const head = this.#isDraining ? undefined : this.#waiting[0];
     if (!head) return undefined;
+
     const { frame } = head;
     const following = head.frames.next();
     if (following.done) {

@@ -75,8 +75,10 @@ class MemoryTransport implements Transport {
     }
     this.#isStarted = true;
     if (options.signal.aborted) return;
+
     this.#handler = handler;
     options.signal.addEventListener('abort', () => void this.close());
+
     const { transports } = this.#network;
     for (const [other, { cluster, id, instance }] of transports) {
       if (cluster !== options.cluster) continue;
@@ -85,6 +87,7 @@ class MemoryTransport implements Transport {
       this.#open(peer, other, id);
       other.#open(peer, this, options.id);
     }
+
     transports.set(this, options);
     queueMicrotask(() => this.#handler?.discovery(0));
   }

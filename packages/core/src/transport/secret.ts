@@ -26,6 +26,7 @@ export function checkSecret(secret: unknown, operation: string): void {
       `${operation}: secret is undefined. Pass the result of createSecret(), or omit the option to let anyone join.`,
     );
   }
+
   const expected = `${operation}: secret must be 32 random bytes from createSecret()`;
   if (typeof secret !== 'string') throw new TypeError(`${expected}, got ${formatValue(secret)}`);
   if (secret.length !== SECRET_LENGTH || !/^[\w-]+$/.test(secret)) {

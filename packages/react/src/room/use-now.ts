@@ -20,6 +20,7 @@ export function useNow(
     const timer = setInterval(tick, intervalMs);
     return () => clearInterval(timer);
   }, [room, intervalMs]);
+
   // A time kept from the last tick would make a new countdown of 60 s start at 61.
   return room?.now ?? 0;
 }

@@ -66,11 +66,13 @@ export function useReplicatedReady<State>(state: Replicated<State> | null | unde
     });
     return () => mounted.abort();
   }, [state]);
+
   const isReady = useSyncExternalStore(
     state?.subscribe ?? ignore,
     () => state?.isReady ?? false,
     () => false,
   );
+
   if (failure && failure.state === state) throw failure.error;
   return isReady;
 }

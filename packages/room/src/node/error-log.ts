@@ -37,9 +37,11 @@ export class ErrorLog {
     // past the check for duplicates below, so refusals also have a rate limit.
     const isRefusal = code === REFUSED_ORIGIN || code === REFUSED_REQUEST;
     if (isRefusal && !this.#refusals.admit({ code, message }, performance.now())) return;
+
     const key = error instanceof Error ? `${message} ${code}` : inspect(error);
     const rooms = this.#reported.get(key) ?? new Set();
     if (rooms.has(context.roomId) || rooms.size >= MAX_REPORTED_ROOMS) return;
+
     rooms.add(context.roomId);
     this.#reported.set(key, rooms);
     this.#report(error, context);

@@ -42,6 +42,7 @@ export async function forward(
     respond(socket, response.statusCode ?? 503);
     return;
   }
+
   const lines = Object.entries(response.headers).map(([name, value]) => `${name}: ${value}\r\n`);
   socket.write(`HTTP/1.1 101 Switching Protocols\r\n${lines.join('')}\r\n`);
   // Either side's error destroys both, and the page connects again.
@@ -109,15 +110,18 @@ function send(
   // Node ignores the headers beyond its limit. If these two came last, a visitor could get them
   // dropped by sending many headers of its own.
   const headers = { [INSTANCE_HEADER]: id, [PURPOSE_HEADER]: encoded, ...given };
+
   return new Promise<Answer>((resolve, reject) => {
     const request = (url.startsWith('https:') ? https : http).request(url, {
       path,
       headers,
       agent: false,
     });
+
     // The kernel accepts connections even for a frozen process, so only a timeout detects one.
     const timer = setTimeout(() => request.destroy(new Error('it did not answer')), timeoutMs);
     request.on('error', reject).on('close', () => clearTimeout(timer));
+
     request.on('upgrade', (response, upgraded, head) => {
       upgraded.setNoDelay();
       upgraded.unshift(head);
@@ -129,6 +133,7 @@ function send(
       if ([204, 400, 503].includes(response.statusCode ?? 0)) resolve({ response });
       else reject(new Error(`another server has answered with ${response.statusCode}`));
     });
+
     request.end();
   }).catch((cause) => {
     const message = `Could not reach the instance at ${url} (${cause.message}). Unless it has just stopped, set its instanceUrl to an address at which the other instances can reach it.`;

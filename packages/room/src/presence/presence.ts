@@ -141,6 +141,7 @@ class NodePresence extends EventTarget implements Feature {
     const { members, state } = this.#node.engine;
     if (event.type === 'message') this.#onMessage(event);
     if (event.type === 'change') this.#publisher.schedule();
+
     // After a change of route, the backoff of the one that failed would hold up values for seconds.
     if (
       event.type === 'membersuspect' ||
@@ -152,6 +153,7 @@ class NodePresence extends EventTarget implements Feature {
     if (event.type === 'memberleave' && event.reason !== 'evicted') {
       this.#dropSender(event.member.instance);
     }
+
     if (members === this.#members && !hasEnded(state)) return;
     this.#members = members;
     this.#trimSenders();
@@ -173,6 +175,7 @@ class NodePresence extends EventTarget implements Feature {
     } catch (error) {
       if (Object(error).code !== 'too-large') throw error;
       if (this.#skippedFields.size > 0) return null;
+
       // Added first, because a listener may call update() again.
       for (const field of Object.keys(changes)) this.#skippedFields.add(field);
       const message = `presence.update() skipped a change to ${formatValue(Object.keys(changes).join(', '))}, which would make the presence larger than 8 KiB. Send less, such as a selection's bounds instead of its items.`;
@@ -189,19 +192,23 @@ class NodePresence extends EventTarget implements Feature {
   #onMessage({ from, data, isRelayed }: EngineEvent & { readonly type: 'message' }): void {
     const publisher = this.#publisher;
     const { hub } = publisher;
+
     // Anyone can name any sender in a relay's envelope. With a server, only a page without a link
     // to it needs one (P6).
     const needsRelay = !isLinked(from) && (isServer(from) || hub?.link === 'self');
     if (isServer(hub) && isRelayed && !needsRelay) return;
+
     publisher.setAbsent(from, isBounce(data));
     const { rate } = this.#senderOf(from.instance);
     // An honest burst, as after a pause of this page, loses nothing: what is not acknowledged is
     // sent again.
     if (isBounce(data) || !rate.take(this.#node.engine.platform.now(), 1000)) return;
+
     const message = this.#decode(from, data);
     if (message?.type === 'ack') publisher.onAcknowledged(from, message.request);
     if (message?.type === 'withdraw') publisher.withdraw(from.instance);
     if (message?.type !== 'frame') return;
+
     const isOwn = message.updates.every(([instance]) => instance === from.instance);
     // This is not a violation, because a host that has lost the server honestly takes its place.
     if (isOwn || isServer(from) || !isServer(hub)) this.#onFrame(from, message);
@@ -209,6 +216,7 @@ class NodePresence extends EventTarget implements Feature {
 
   #onFrame(from: Member, { updates, request, except }: Frame): void {
     if (request) send(this.#node.engine, from, { type: 'ack', request });
+
     for (const update of updates) {
       const [instance, version] = update;
       const sender = this.#senderOf(instance);
@@ -217,6 +225,7 @@ class NodePresence extends EventTarget implements Feature {
       sender.update = update;
       sender.entry = undefined;
     }
+
     this.#trimSenders();
     this.#refreshSoon();
   }
@@ -262,12 +271,14 @@ class NodePresence extends EventTarget implements Feature {
   /** Subscribers usually render, and a busy room delivers several messages per frame. */
   #refreshSoon(): void {
     if (this.#isRefreshScheduled) return;
+
     const { platform } = this.#node.engine;
     const delayMs = this.#refreshedAt + FRAME_MS - platform.now();
     if (delayMs <= 0) {
       this.#refresh();
       return;
     }
+
     this.#isRefreshScheduled = true;
     platform.timer(() => {
       this.#isRefreshScheduled = false;

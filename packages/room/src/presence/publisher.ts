@@ -80,11 +80,13 @@ export class Publisher {
       return;
     }
     if (this.#isTickQueued || (!this.#own && this.#passedOn.size === 0)) return;
+
     const at = Math.max(dueAt, this.#tickedAt + TICK_MS);
     const delayMs = at - platform.now();
     // An overdue timer is not waited for, or a host in a hidden tab would pass values on once a
     // second.
     if (delayMs > 0 && at >= (this.#timer?.at ?? Infinity)) return;
+
     this.#timer?.cancel();
     this.#isTickQueued = delayMs <= 0;
     if (this.#isTickQueued) platform.nextTask(() => this.#tick());
@@ -107,10 +109,12 @@ export class Publisher {
     this.#isTickQueued = false;
     this.#timer = undefined;
     if (hasEnded(state)) return;
+
     const now = platform.now();
     this.#tickedAt = now;
     // With less credit than two ticks, a round that asks for acknowledgments would skip some pages.
     this.#spentUntil = Math.max(this.#spentUntil, now - 2 * TICK_MS);
+
     const { hub } = this;
     this.#chooseRoute(hub);
     const turns = members
@@ -118,18 +122,21 @@ export class Publisher {
       .map((member) => ({ member, recipient: this.#recipientOf(member) }))
       .sort((a, b) => a.recipient.sentAt - b.recipient.sentAt || 0);
     const instances = new Set(members.map(({ instance }) => instance));
+
     let dueAt = Infinity;
     for (const { member, recipient } of turns) {
       if (this.#spentUntil > now) {
         this.schedule();
         return;
       }
+
       const latest = this.#updatesFor(member, hub, instances);
       if (recipient.dueAt(latest) <= now) {
         this.#sendFrame(member, recipient.takeFrame(latest, now, ++this.#requestCount), hub);
       }
       dueAt = Math.min(dueAt, recipient.dueAt(latest));
     }
+
     if (dueAt < Infinity) this.schedule(dueAt);
   }
 
@@ -140,6 +147,7 @@ export class Publisher {
     const before = this.#route;
     const route = isNeeded ? { hub, except: linked.slice(0, MAX_EXCEPTED_PAGES) } : undefined;
     this.#route = route;
+
     const isSameHub = before?.hub.instance === route?.hub.instance;
     // A former hub would greet every latecomer with a stale value.
     if (before && !isSameHub) send(this.#engine, before.hub, { type: 'withdraw' });
@@ -165,12 +173,14 @@ export class Publisher {
     const except = to === this.#route?.hub ? this.#route.except : undefined;
     const kib = send(this.#engine, to, { ...frame, except }) / 1024;
     const messageCount = frame.request ? 2 : 1;
+
     // A server is not slowed by late replies. Its visitors share no network, so one's delay says
     // nothing of the others'.
     if (hub?.link === 'self' && isServer(hub)) {
       this.#spentUntil += (1000 / SERVER_PER_SECOND) * Math.max(messageCount, kib / SERVER_KIB);
       return;
     }
+
     // A value for the hub counts once for each page that it reaches, so the hub's load does not
     // grow with the room.
     const reach = except ? this.#engine.members.filter(isUnlinkedPage).length : 1;

@@ -33,6 +33,7 @@ export class Recipient {
     const news = newerThan(this.#sent, latest);
     const wantsAck = now >= this.#askAt || this.#unaskedBytes + bytesOf(news) >= ACK_BYTES;
     const updates = this.#fill(wantsAck ? newerThan(this.#acknowledged, latest) : news);
+
     const versions = updates.map(([instance, version]) => [instance, version] as const);
     for (const [instance, version] of versions) {
       this.#sent.delete(instance);
@@ -41,6 +42,7 @@ export class Recipient {
     this.sentAt = now;
     this.#unaskedBytes = wantsAck ? 0 : this.#unaskedBytes + bytesOf(updates);
     if (!wantsAck) return { type: 'frame', updates };
+
     this.#askedAt = now;
     // The backoff stops growing at four, and a member that never answers must not grow the list.
     this.#unanswered = [...this.#unanswered.slice(-3), { id: requestId, askedAt: now, versions }];

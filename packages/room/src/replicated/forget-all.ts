@@ -22,6 +22,7 @@ import { CopiesIndex } from './runtime/copies/journal-index.ts';
  */
 export async function forgetAll(): Promise<void> {
   if (!('indexedDB' in globalThis)) return;
+
   const clock = systemPlatform();
   try {
     const deletions = [...(await findStoredCopies(clock))].map(([prefix, keys]) => {

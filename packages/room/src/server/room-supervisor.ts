@@ -75,6 +75,7 @@ export class RoomSupervisor {
       socket.close(CLOSE.full, 'full');
       return;
     }
+
     const { authorize, origins, trustMembers = false } = this.#options;
     const { client, isOriginAllowed } = applyOriginPolicy(roomId, upgrade, origins);
     const visitor: Visitor = new Visitor(socket, client, {
@@ -99,6 +100,7 @@ export class RoomSupervisor {
       },
       onError: this.#report,
     });
+
     this.#visitors.set(socket, visitor);
   }
 
@@ -150,11 +152,13 @@ export class RoomSupervisor {
   deleteRoom(): Promise<boolean> {
     this.removeMembers(undefined);
     const drained = this.#changes?.drain();
+
     return this.#runExclusive(async () => {
       try {
         const member = this.#detach('deleted');
         await member?.forget().finally(member.leave);
         await drained;
+
         const ownership = await this.#reacquire();
         await ownership?.erase();
         return ownership !== null;
@@ -220,6 +224,7 @@ export class RoomSupervisor {
   /** Connects an admitted visitor to the server's node, and first opens the room if necessary. */
   async #link(visitor: Visitor, roomId: string, cluster: string): Promise<void> {
     if (visitor.isClosed) return;
+
     // The scheduler limits how many rooms a principal opens at a time, so the socket may have
     // closed by the time that this runs.
     const open = async () => (visitor.isClosed ? null : this.#join(roomId, cluster));
@@ -227,6 +232,7 @@ export class RoomSupervisor {
       const opening = this.#scheduler ? this.#scheduler.open(visitor.principal, open) : open();
       this.#member = await opening;
     }
+
     if (!this.#member) {
       // With this close code, the page reconnects without reporting a fault. Its new socket is then
       // forwarded to the instance that owns the room.
@@ -240,6 +246,7 @@ export class RoomSupervisor {
   async #join(roomId: string, cluster: string): Promise<Member | null> {
     const ownership = await this.#reacquire(cluster);
     if (!ownership) return null;
+
     const push = this.#changes?.begin(ownership.verify);
     const name = publicNameOf(roomId, cluster);
     const listener: MemberListener = {
@@ -250,6 +257,7 @@ export class RoomSupervisor {
       onFault: (error) => this.#warn(error),
       onViolation: (detail) => this.#reportViolation(this.#sender, detail),
     };
+
     try {
       const schedule = this.#scheduler?.schedule;
       return await joinAsMember(cluster, ownership.store, this.#options, listener, schedule);

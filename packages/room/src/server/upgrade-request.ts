@@ -30,6 +30,7 @@ export function applyOriginPolicy(
   if (origins === '*' && !isOriginAllowed({ origin, host }, undefined)) {
     for (const name of ['cookie', 'authorization']) client.headers.delete(name);
   }
+
   // In development, the page and the server have different ports, so a local server accepts any
   // local origin by default. A public server behind a proxy can also see a loopback `Host` header,
   // so a request with a proxy's headers does not count as local.

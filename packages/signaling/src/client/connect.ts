@@ -60,6 +60,7 @@ export function connectSignaling(options: SignalingOptions): SignalingClient {
       'connectSignaling(): WebSocket is not available. Pass the WebSocket option, for example from the ws package.',
     );
   }
+
   const client = new SignalingClient(options);
   if (options.signal) closeOnAbort(client, options.signal);
   return client;

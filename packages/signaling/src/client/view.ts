@@ -22,6 +22,7 @@ export class View {
     if (type === 'left') {
       return this.#peers.delete(peer) ? new LeftEvent(peer, change.reason) : undefined;
     }
+
     const isAway = type === 'away';
     const hasChanged =
       type === 'joined'
@@ -29,6 +30,7 @@ export class View {
         : isAway !== (known?.away === true);
     const info = type === 'joined' ? change : known;
     if (!hasChanged || !info) return undefined;
+
     const { meta } = info;
     this.#peers.set(peer, {
       peer,

@@ -87,6 +87,7 @@ export async function removeMembers(
     method: 'POST',
     body: JSON.stringify(selector),
   });
+
   const { ok } = await rooms.get(rooms.idFromName(who.roomId)).fetch(request);
   if (!ok) {
     throw new TypeError(

@@ -37,6 +37,7 @@ export interface NatsBackplaneOptions extends BackplaneOptions {
 export function natsBackplane(options: NatsBackplaneOptions): Backplane {
   const rules = { connection: withMethods('publish', 'subscribe'), namespace: NAMESPACE };
   checkRequired<NatsBackplaneOptions>(rules, options, ['connection'], 'natsBackplane()');
+
   const { connection, namespace = DEFAULT_NAMESPACE } = options;
   return {
     namespace,

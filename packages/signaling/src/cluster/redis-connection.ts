@@ -9,6 +9,7 @@ import { redisBackplane } from './redis-backplane.ts';
  */
 export async function connectRedis(url: string): Promise<Backplane> {
   const client = createClient(await loadRedis(), url);
+
   let isOutageReported = false;
   client.on('ready', () => {
     isOutageReported = false;
@@ -20,6 +21,7 @@ export async function connectRedis(url: string): Promise<Backplane> {
     }
     isOutageReported = true;
   });
+
   await client.connect();
   return redisBackplane({ client });
 }

@@ -29,6 +29,7 @@ export class Removals {
 
   request(who: Selector): Promise<void> {
     if (this.#isClosed) return Promise.reject(new Error(CLOSED));
+
     return new Promise((resolve, reject) => {
       this.#lastRequest += 1;
       this.#pending.set(this.#lastRequest, {
@@ -85,6 +86,7 @@ export class Removals {
     } else {
       return false;
     }
+
     this.#pending.delete(request);
     return true;
   }

@@ -145,6 +145,7 @@ export class SharedHub<C extends object> {
       return this.#route(this.#hub.refuse(socket, { code, reason, now }));
     }
     if (client === undefined) return [];
+
     this.#clients.delete(socket);
     this.#withdraw(client, { code, reason });
     return [{ type: 'close', socket, code, reason }];
@@ -201,10 +202,12 @@ export class SharedHub<C extends object> {
     client.owner = this.#left === undefined ? this.#instances.ownerOf(room) : LOCAL;
     client.revision = this.#instances.revision;
     if (client.owner === undefined) return [];
+
     if (client.owner === LOCAL) {
       client.isGreeted = true;
       return this.#route(this.#hub.open(socket, { room, address, earlyHello, now }));
     }
+
     this.#count += 1;
     client.socketNumber = this.#count;
     this.#numbered.set(this.#count, client);
@@ -233,6 +236,7 @@ export class SharedHub<C extends object> {
         effects.push(...this.#assignOwner(client, now));
       }
     }
+
     const spreadMs = spreadMsOf(welcomed.length);
     for (const socket of welcomed) {
       effects.push(
@@ -281,6 +285,7 @@ export class SharedHub<C extends object> {
   #receive(link: InstanceLink, message: SocketMessage): Effect<C>[] {
     const now = this.#options.now();
     const name = nameOf(link, message.socket);
+
     switch (message.type) {
       case 'open':
         this.#remoteSockets.add(link, message.socket);

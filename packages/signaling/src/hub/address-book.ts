@@ -134,6 +134,7 @@ export class AddressBook<C> {
       this.#busy.delete(address);
       this.#idle.set(address, record);
     }
+
     for (const oldest of this.#idle.keys()) {
       if (this.#idle.size <= MAX_IDLE_ADDRESSES) break;
       this.#idle.delete(oldest);

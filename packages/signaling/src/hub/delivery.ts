@@ -27,6 +27,7 @@ export function deliver<C>(
   if (sink.readyState !== OPEN) return [];
   const waiting = (): number => sink.bufferedAmount ?? 0;
   if (signal !== undefined && waiting() > maxBufferedBytes / 2) return hub.unsent(socket, signal);
+
   // A failed write closes the socket, which reaches the hub as a `close` event.
   sink.send(text);
   if (signal !== undefined || waiting() <= maxBufferedBytes) return [];

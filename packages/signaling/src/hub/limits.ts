@@ -92,6 +92,7 @@ const isLimit = (name: string): name is keyof SignalingLimits =>
 export function resolveLimits(given: Partial<SignalingLimits> = {}): SignalingLimits {
   const maxPeers = given.maxRoomPeers ?? DEFAULT_LIMITS.maxRoomPeers;
   const limits: Record<string, number> = { ...DEFAULT_LIMITS, messagesBurst: 8 * maxPeers };
+
   for (const [name, value] of Object.entries(given)) {
     if (!isLimit(name)) {
       throw new TypeError(
@@ -107,6 +108,7 @@ export function resolveLimits(given: Partial<SignalingLimits> = {}): SignalingLi
     }
     limits[name] = value;
   }
+
   const resolved = limits as unknown as SignalingLimits;
   if (resolved.idleTimeoutMs <= resolved.heartbeatMs) {
     throw new RangeError(

@@ -68,15 +68,18 @@ export class HubPresence<C> {
     const known = this.#rooms.get(roomId);
     if (known === undefined && this.#rooms.size >= this.#limits.maxRooms) return 'too many rooms';
     const room = known ?? new Room<C>(roomId);
+
     const isFull = room.members.size >= this.#limits.maxRoomPeers;
     const former = isFull ? room.memberToReplace(source) : undefined;
     if (isFull && former === undefined) return 'room full';
     const replaced = former?.socket;
     if (former !== undefined) this.leave(former, 'replaced');
+
     const peer = this.#randomId();
     const member = { peer, room, meta, source, socket, awaySince: 0, ...NO_TOKEN, seq: 0 };
     this.#rooms.set(roomId, room);
     room.members.set(peer, member);
+
     const details = meta === undefined ? { peer } : { peer, meta };
     this.#broadcast(member, (seq) => ({ type: 'joined', ...details, seq }));
     return { member, replaced };
@@ -94,15 +97,18 @@ export class HubPresence<C> {
   ): Placed<C> | undefined {
     const room = this.#rooms.get(roomId);
     if (token === undefined || room === undefined) return undefined;
+
     const digest = this.#digest(token);
     const member = room.memberWithToken(digest);
     if (member === undefined) return undefined;
+
     const replaced = member.socket;
     member.socket = socket;
     member.source = source;
     // The new token may be lost in transit, so the old one stays valid until the client sends a
     // message.
     member.formerDigest = digest;
+
     if (this.#away.delete(member)) {
       this.#broadcast(member, (seq) => ({ type: 'back', peer: member.peer, seq }));
     }
@@ -184,6 +190,7 @@ export class HubPresence<C> {
       known.set(member.peer, member);
       if (member.socket !== undefined) present.set(member.socket, member);
     }
+
     for (const peer of away) {
       const member = known.get(peer);
       if (member !== undefined) this.#away.add(member);

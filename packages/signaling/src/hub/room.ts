@@ -76,6 +76,7 @@ export class Room<C> {
       bySource.set(member.source, places);
       places.push(member);
     }
+
     const [most = own] = [...bySource.values()].sort((a, b) => b.length - a.length);
     // Prefer the newest member: the older ones joined before the source exceeded its share.
     if (most.length > own.length + 1) return longestAway(most) ?? most.at(-1);

@@ -30,6 +30,7 @@ export function boundedServer(
   const server = createServer(options, listener);
   server.timeout = limits.idleTimeoutMs;
   server.maxConnections = CONNECTIONS_PER_SOCKET * (limits.maxSockets + limits.maxPendingHello);
+
   server.on('drop', () => onRefusal('too many connections'));
   server.on('clientError', ({ code = '' }: NodeJS.ErrnoException, socket) => {
     if (code === LATE) onRefusal('late request');
@@ -60,6 +61,7 @@ export function boundAddresses(
       socket.destroy();
       return;
     }
+
     counts.set(address, count + 1);
     socket.once('close', () => {
       const left = (counts.get(address) ?? 1) - 1;

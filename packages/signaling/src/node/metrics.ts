@@ -39,6 +39,7 @@ export class Metrics {
       const isCounted = effect.reason === 'unauthorized';
       if (isRefusal(effect) && !isCounted) this.#refusals.add(effect.reason);
     }
+
     if (effect.type !== 'send') return;
     const [, type, code = ''] = HEAD.exec(effect.text) ?? [];
     if (type === 'ready') this.#joins += 1;
@@ -60,6 +61,7 @@ export class Metrics {
     const gauges = Object.entries(GAUGES).map(([name, help]) =>
       family({ name, type: 'gauge', help, value: state[name as keyof HubMetrics] }),
     );
+
     const counters = [
       ['joins', 'Room joins, including resumed sessions.', this.#joins],
       ['signals', 'Signals relayed.', this.#signals],
@@ -71,6 +73,7 @@ export class Metrics {
     const totals = counters.map(([name, help, value]) =>
       family({ name: `${name}_total`, type: 'counter', help, value }),
     );
+
     return [...gauges, ...totals].join('');
   }
 }

@@ -69,6 +69,7 @@ export function checkServerOptions(given: SignalingServerOptions): void {
   checkOptions(SERVER, given, 'createSignalingServer()');
   checkOrigins(given.origins, 'createSignalingServer()');
   checkTurn(given.turn, 'createSignalingServer()');
+
   const { expected, isMet: isNamespace } = NAMESPACE;
   const { backplane } = given;
   // Catches a raw broker client, whose methods have the same names but different parameters.

@@ -102,6 +102,7 @@ export class AwarenessSync {
     const { awareness, room } = this.#context;
     const changed = [...changes.added, ...changes.updated, ...changes.removed];
     if (!changed.includes(awareness.clientID)) return;
+
     const update = encodeAwarenessUpdate(awareness, [awareness.clientID]);
     // A renewal can be meant for one member. But if a listener has changed the state during the
     // renewal, the update must be broadcast, or the other members would miss that change.

@@ -42,6 +42,7 @@ export function encodeMessage(message: RoomMessage, session: number): Uint8Array
   return encoding.encode((encoder) => {
     encoding.writeUint8(encoder, TYPES.indexOf(message.type));
     encoding.writeUint32(encoder, session);
+
     switch (message.type) {
       case 'summary':
         encoding.writeUint8(encoder, message.wantsAnswer ? 1 : 0);

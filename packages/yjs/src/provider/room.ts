@@ -133,6 +133,7 @@ export class Room {
     const listener = this.#listener;
     const known = (act: (participant: Participant) => void) => (event: { readonly from: Member }) =>
       this.#with(event.from, act);
+
     channel.addEventListener(
       'gap',
       known((from) => listener.missed(from)),
@@ -143,6 +144,7 @@ export class Room {
       known((from) => listener.missed(from)),
       options,
     );
+
     for (const type of ['memberalive', 'linkchange'] as const) {
       node.addEventListener(
         type,
@@ -164,15 +166,18 @@ export class Room {
       this.#listener.fault({ code: 'malformed', message: text, member: from.id, cause });
       return;
     }
+
     const { session, message } = decoded;
     if (!this.#connection) {
       this.#decline(from.id, message);
       return;
     }
+
     let participant = this.participants.get(from.id);
     const isKnown = participant?.instance === from.instance && participant.session === session;
     if (participant && (!isKnown || message.type === 'bye')) this.#remove(participant);
     if (message.type === 'bye') return;
+
     if (!participant || !isKnown) {
       participant = newParticipant(from, session);
       this.participants.set(from.id, participant);

@@ -75,9 +75,11 @@ export class Connection implements RoutedConnection {
     this.#protocol = protocol;
     this.#listener = listener;
     this.#router = protocol.createRouter(this);
+
     const socket = new WebSocket(url, [...subprotocols]);
     this.#socket = socket;
     socket.binaryType = 'arraybuffer';
+
     let hasError = false;
     socket.onopen = () => this.#onOpen();
     socket.onmessage = ({ data }) =>
@@ -160,6 +162,7 @@ export class Connection implements RoutedConnection {
       this.#fail(DROPPED);
       return;
     }
+
     if (this.state === 'connecting') {
       this.#queue.push(frame);
       this.#queuedBytes += frame.length;

@@ -50,6 +50,7 @@ export class Cursors {
     const { address, type } = head;
     if (type === this.#protocol.closeType) this.#forget(address);
     if (type !== AWARENESS) return null;
+
     const document = this.#documentAt(address);
     // A provider announces its own cursor as its socket opens, so the first unknown cursor that it
     // sends is its own. After that, match by id, because it may also repeat the cursors of others.
@@ -58,6 +59,7 @@ export class Cursors {
       return state !== REMOVED && !document.others.has(id);
     });
     if (!own) return null;
+
     document.own = own;
     return this.#removalOf(address, [own]);
   }
@@ -67,6 +69,7 @@ export class Cursors {
     const { address, type } = head;
     if (type === SYNC) this.#expireUnconfirmed(address);
     if (type !== AWARENESS) return;
+
     const document = this.#documentAt(address);
     for (const { id, clock, state } of readCursors(head)) {
       const { own } = document;
@@ -95,11 +98,13 @@ export class Cursors {
       clearTimeout(document.timer);
       document.timer = undefined;
       document.unconfirmed = new Set(document.others.keys());
+
       // The server may have removed this cursor, and would then ignore it until its clock rises.
       // Tell the provider that its cursor was removed, because that makes it raise its clock.
       const { own } = document;
       if (!own || own.state === REMOVED) continue;
       this.#output.toProvider(this.#removalOf(address, [own]));
+
       // y-websocket has announced the new clock by now, which replaces `document.own`. A provider
       // that is derived from it may not have, so announce the clock on its behalf.
       if (document.own === own) {

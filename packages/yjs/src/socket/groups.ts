@@ -13,11 +13,13 @@ import { warnOnce } from './warnings.ts';
 export function groupAmongTabs(key: string, target: Target): Group {
   const known = tabGroups.get(key);
   if (known) return known;
+
   const group = register(tabGroups, key, target);
   const { signal } = group.lifetime;
   join({ cluster: `yjs/${key}`, signal }).then(
     (node) => {
       if (signal.aborted) return;
+
       // The application cannot listen to this internal node, so log its faults. Each is logged only
       // once, because every document has its own node and would repeat the same warning.
       node.addEventListener('fault', ({ code, message }) => warnOnce(code, message));
@@ -42,12 +44,15 @@ export function groupOnNode(node: DoyenNode, key: string, target: Target): Group
 export function groupsOn(node: DoyenNode): Map<string, Group> {
   const known = nodeGroups.get(node);
   if (known) return known;
+
   const groups = new Map<string, Group>();
   nodeGroups.set(node, groups);
+
   const channel = node.channel(CHANNEL);
   channel.addEventListener('message', ({ from, data }) => {
     const message = decode(data);
     if (!message) return;
+
     const { key, id, type } = message;
     const group = groups.get(key);
     if (group) {
@@ -58,6 +63,7 @@ export function groupsOn(node: DoyenNode): Map<string, Group> {
       channel.send(from.id, encode({ type: 'unshare', reason: 'unknown-url', key, id }));
     }
   });
+
   return groups;
 }
 

@@ -97,11 +97,13 @@ export class Multiplexer {
       // Close the socket, or its provider would keep reporting `synced` without the lost frame.
       else if (delivery === 'lost') client.evict(CLOSE);
     };
+
     // Each of the server's frames arrives in a task of its own, so a microtask would collect none.
     const batcher = new Batcher<Frame>(
       (frames) => send({ type: 'message', frames }),
       this.#nextTask,
     );
+
     const client: Client = {
       member,
       id,
@@ -127,6 +129,7 @@ export class Multiplexer {
       return;
     }
     if (this.#send(member, id, { type: 'accepted' }) !== 'sent') return;
+
     const open = this.#find('open');
     // A provider that has given up on a silent connection must not get the same one back.
     const canJoin = open && this.#target.protocol.admitsLatecomers && !open.isSilent;
@@ -141,6 +144,7 @@ export class Multiplexer {
   #connect(client: Client): Connection | undefined {
     const known = this.#find('connecting');
     if (known) return known;
+
     try {
       const connection = new Connection(this.#target, this.#listener);
       this.#connections = [...this.#live, connection];

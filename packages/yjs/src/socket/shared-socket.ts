@@ -68,9 +68,11 @@ export function sharedSocket(
 export function sharedSocket(name: string, options: Options): typeof WebSocket {
   const protocol = checkArguments(name, options);
   const { user, node } = options;
+
   // Start answering other members now. If this node leads without a socket of its own, their
   // requests would otherwise go unanswered until they time out.
   if (node) groupsOn(node);
+
   /** The keys whose sockets are always plain, because sharing would fail in the same way again. */
   const unshared = new Set<string>();
 
@@ -80,6 +82,7 @@ export function sharedSocket(name: string, options: Options): typeof WebSocket {
     // network. A root-relative URL is therefore hashed as given, or their keys would differ.
     const address = node && /^\/(?!\/)/.test(given) ? given : url;
     const key = shortHash(JSON.stringify([name, address, subprotocols, user]));
+
     return {
       url: url ?? given,
       subprotocols,
@@ -136,15 +139,18 @@ function checkArguments(name: string, options: Options): Protocol {
       `sharedSocket(): ${problem}. Call it as ${example}, with user: null in an app without logins.`,
     );
   };
+
   if (!protocol) {
     return fail(`the protocol must be 'y-websocket' or 'hocuspocus', got ${formatValue(name)}`);
   }
+
   const { user, node } = options ?? {};
   if (user === undefined && node === undefined) fail('user is required');
   if (user !== undefined && node !== undefined) fail('pass user or node, but not both');
   if (node !== undefined && protocol !== Y_WEBSOCKET) {
     fail("node works only with 'y-websocket', because Hocuspocus authorizes each user");
   }
+
   checkOptions(RULES, options, 'sharedSocket()');
   return protocol;
 }

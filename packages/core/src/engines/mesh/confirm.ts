@@ -10,13 +10,16 @@ export function createConfirm(driver: Driver): () => Promise<boolean> {
   /** Calls in the same tick share one round, which starts after all of them. */
   let next: Promise<boolean> | null = null;
   let openCount = 0;
+
   const confirmSoon = async () => {
     await null;
     next = null;
     if (openCount >= MAX_PENDING_ROUNDS) return false;
+
     openCount++;
     return requestConfirmation(driver).finally(() => openCount--);
   };
+
   return () => (next ??= confirmSoon());
 }
 

@@ -64,6 +64,7 @@ function settingsOf(options: QuorumOptions): QuorumSettings {
   checkRequired(RULES, options, ['voters'], 'quorum()');
   const { removeAfterMs = 12_000 } = options;
   if (removeAfterMs !== null) checkValue('removeAfterMs', removeAfterMs, integer(0), 'quorum()');
+
   return {
     voters: sortedIds(options.voters),
     rankBy: options.rankBy ?? oldestNode(),
@@ -95,10 +96,12 @@ function timingOf(
   const { stickyMs = 3000 } = options;
   const { heartbeatMs = Math.min(500, Math.floor(stickyMs / 6)) } = options;
   checkValue('heartbeatMs', heartbeatMs, integer(1, Math.floor(stickyMs / 3)), 'quorum()');
+
   const [shortest, longest] = options.electionTimeoutMs ?? [stickyMs + 500, stickyMs + 800];
   // Campaigning within its own sticky window would break a voter's promise to the leader (Q5).
   checkValue('electionTimeoutMs[0]', shortest, integer(stickyMs + 1), 'quorum()');
   checkValue('electionTimeoutMs[1]', longest, integer(shortest), 'quorum()');
+
   const leaseMs = Math.floor(LEASE_SHARE * stickyMs);
   return { stickyMs, heartbeatMs, leaseMs, electionTimeoutMs: [shortest, longest] };
 }

@@ -11,6 +11,7 @@ import { VoterStorage } from './voter-storage.ts';
 export function recover(options: NamedOptions, engine: MeshEngine): void {
   const { cluster, id, election, minEpoch, store } = options;
   const { driver, platform, lifetime } = engine;
+
   if (minEpoch) {
     void awaitMinEpoch(minEpoch, {
       platform,
@@ -25,6 +26,7 @@ export function recover(options: NamedOptions, engine: MeshEngine): void {
       },
     });
   }
+
   if (!store) return;
   const record = new StoredRecord({ store, key: `${cluster}\n${id}`, driver });
   const isVoted = 'elect' in election;

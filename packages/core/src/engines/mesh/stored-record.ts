@@ -56,6 +56,7 @@ export class StoredRecord {
         'Another writer has changed the stored record. Run only one node per id and store.',
       );
     }
+
     this.#isInherited &&= isWritten && isSameRecord(this.#previous, bytes);
     if (isWritten) this.#previous = bytes;
     return isWritten;

@@ -12,17 +12,20 @@ export function checkedTiebreaker(
   let isReported = false;
   let lastCreatedAt: number | undefined;
   let consecutiveChanges = 0;
+
   return () => {
     try {
       const reading = validate(read());
       const [first, second] = [reading, validate(read())].map((it) => JSON.stringify(it));
       if (first !== second) throw new Error(`consecutive calls returned ${first} and ${second}`);
+
       // `Date.now()` passes the check above. A growing room can change `nodeCount` this often.
       consecutiveChanges = reading?.createdAt === lastCreatedAt ? 0 : consecutiveChanges + 1;
       lastCreatedAt = reading?.createdAt;
       if (consecutiveChanges > MAX_CONSECUTIVE_CHANGES) {
         throw new Error(`createdAt changes on every heartbeat, most recently to ${lastCreatedAt}`);
       }
+
       return reading;
     } catch (error) {
       if (!isReported) {

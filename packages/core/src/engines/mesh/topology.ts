@@ -20,6 +20,7 @@ export function topologyOf(
       },
     };
   }
+
   return {
     kind: 'devices',
     device: platform.device,

@@ -32,6 +32,7 @@ function flatten(value: unknown, path: string, ancestors: unknown[]): unknown {
   if (ancestors.length > MAX_DEPTH) {
     throw unsupported(`${path.slice(0, 64)}…`, 'it is nested too deeply. Flatten the value');
   }
+
   const inner = (part: unknown, key: unknown) => {
     ancestors.push(value);
     const flat = flatten(part, `${path}.${String(key)}`, ancestors);
@@ -39,6 +40,7 @@ function flatten(value: unknown, path: string, ancestors: unknown[]): unknown {
     return flat;
   };
   const tagged = (type: string, content: unknown) => ({ [TYPE]: type, content });
+
   if (typeof value === 'bigint') {
     const isNegative = value < 0n;
     return tagged('BigInt', [isNegative, (isNegative ? -value : value).toString(16)]);
@@ -46,6 +48,7 @@ function flatten(value: unknown, path: string, ancestors: unknown[]): unknown {
   if (value instanceof Uint8Array || Object(value) !== value) {
     if (typeof value !== 'symbol') return value;
   }
+
   if (Array.isArray(value)) return value.map(inner);
   if (value instanceof Date) return tagged('Date', value.getTime());
   if (value instanceof Map) return tagged('Map', [...value].map(inner));
@@ -58,14 +61,17 @@ function flatten(value: unknown, path: string, ancestors: unknown[]): unknown {
     const type = Object.prototype.toString.call(value).slice('[object '.length, -1);
     return tagged(type, new Uint8Array(buffer, byteOffset, byteLength));
   }
+
   if (value instanceof Error) {
     const { name, message, stack, cause } = value;
     return tagged('Error', [name, message, stack, inner(cause, 'cause')]);
   }
+
   // Promises, files and the like, which would arrive as empty objects.
   if (Object.prototype.toString.call(value) !== '[object Object]') {
     throw unsupported(path, 'its type is not supported. Convert it to plain data or a Uint8Array');
   }
+
   const entries = Object.entries(value as object).map(([key, part]) => [key, inner(part, key)]);
   const isPlain = entries.every(([key]) => key !== TYPE && key !== '__proto__');
   return isPlain ? Object.fromEntries(entries) : tagged('Object', entries);
@@ -80,12 +86,14 @@ function revive(value: unknown): unknown {
   // Copy the view, or it would keep the whole message in memory.
   if (value instanceof Uint8Array) return value.slice();
   if (Array.isArray(value)) return value.map(revive);
+
   if (Object.getPrototypeOf(value) !== Object.prototype) {
     throw new TypeError('Malformed value: unexpected prototype.');
   }
   if (!Object.hasOwn(value, TYPE)) {
     return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, revive(part)]));
   }
+
   const { [TYPE]: type, content } = value as Record<string, unknown>;
   const make = typeof type === 'string' && Object.hasOwn(MAKERS, type) && MAKERS[type];
   if (!make) throw new TypeError('Malformed value: unknown type tag.');

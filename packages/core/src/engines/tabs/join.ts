@@ -44,6 +44,7 @@ export async function join(options: JoinTabsOptions): Promise<DoyenNode> {
   checkPreferVisible(options.preferVisible);
   // Otherwise a prerendered page would learn of an invalid `meta` only once it is shown.
   plainMeta(options.meta, 'join()');
+
   if (testDouble.join) return testDouble.join(options);
   if (!isBrowser()) {
     throw new DoyenError(
@@ -60,6 +61,7 @@ export async function join(options: JoinTabsOptions): Promise<DoyenNode> {
     locks && hasLocks
       ? () => createTabsNode(options, systemBrowser(locks))
       : (await import('./without-locks.ts')).joinWithoutLocks;
+
   return rejoin(options, () => {
     options.signal?.throwIfAborted();
     return start(options);
@@ -81,12 +83,14 @@ export function createTabsNode(options: JoinTabsOptions, browser: Browser): Doye
     candidate,
     meta: plainMeta(options.meta, 'join()'),
   };
+
   const { hangTimeoutMs = DEFAULT_HANG_TIMEOUT_MS } = options;
   const engine = new TabsEngine(browser, cluster, self, {
     hangTimeoutMs,
     isMinEpochPending: !!minEpoch,
   });
   const node = new DoyenNode({ cluster, id, instance, engine, signal, debug: options.debug });
+
   if (minEpoch) void awaitMinEpoch(minEpoch, engine);
   if (options.preferVisible) node.features.add(preferVisible(engine, options.preferVisible));
   return node;

@@ -25,6 +25,7 @@ export function systemBrowser(locks: Browser['locks']): Browser {
     page: () => globalThis.location?.pathname,
     watchPage: (listener, signal) => watchTab(listener, signal, timers),
   };
+
   return browser;
 }
 
@@ -39,6 +40,7 @@ function watchTab(
     if (state === 'hidden') timers.set(() => undefined, 0);
     listener(state);
   };
+
   signal.addEventListener('abort', () => timers.close());
   watchPage(
     {

@@ -44,6 +44,7 @@ async function acquireKey(name: string): Promise<string> {
     const waitMs = (await isHeld(locks, lock)) ? RELOAD_MS : GRANT_MS;
     if (await tryLock(name, locks, lock, waitMs)) return stored;
   }
+
   const key = randomKey();
   // Lock the key before storing it, or a duplicated tab could lock it first.
   if (!(await tryLock(name, locks, `${entry}/${key}`, GRANT_MS))) {
@@ -58,6 +59,7 @@ async function tryLock(name: string, locks: Locks, lock: string, waitMs: number)
   // It rejects if a duplicated tab holds the lock. The caller then picks another key or throws.
   const release = await hold(locks, lock, () => undefined, waitMs).catch(() => null);
   if (!release) return false;
+
   const watching = new AbortController();
   const hide = (): void => {
     release();
@@ -69,6 +71,7 @@ async function tryLock(name: string, locks: Locks, lock: string, waitMs: number)
     // If this fails, the application's next call tries again and reports it.
     tabKey(name).catch(() => undefined);
   };
+
   watchPage({ hide, show }, watching.signal);
   return true;
 }

@@ -30,6 +30,7 @@ export function joinWithoutLocks(options: JoinTabsOptions): DoyenNode {
       });
     },
   };
+
   const { id = randomKey(), hangTimeoutMs, ...common } = options;
   const detection = hangTimeoutMs && {
     minLeaderSuspicionMs: hangTimeoutMs,
@@ -42,6 +43,7 @@ export function joinWithoutLocks(options: JoinTabsOptions): DoyenNode {
     transport: broadcastChannel(),
     store,
   });
+
   const node = createNode(resolved, systemPlatform(), { kind: 'tabs', device: undefined });
   return node;
 }

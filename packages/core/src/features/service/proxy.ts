@@ -51,6 +51,7 @@ export async function withLeader<Api extends object, Result>(
   }
   checkValue('callback', callback, FUNCTION, 'withLeader()');
   if (known.scope) return callback(api);
+
   const scope: Scope = { id: ++lastScopeId, destination: null, startedCalls: 0, closed: null };
   const close = known.route.openScope(scope);
   try {
@@ -77,6 +78,7 @@ export function createProxy<Api extends object>(route: Route, scope: Scope | nul
       }
       return outcome.result;
     };
+
   const proxy = new Proxy({} as Api, {
     get: (_, key) => {
       if (key === Symbol.toPrimitive) return () => `[service ${route.name}]`;
@@ -86,6 +88,7 @@ export function createProxy<Api extends object>(route: Route, scope: Scope | nul
       return methods.get(key);
     },
   });
+
   PROXIES.set(proxy, { route, scope });
   return proxy;
 }

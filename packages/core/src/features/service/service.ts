@@ -47,6 +47,7 @@ export function service<M extends Methods>(
   checkValue('name', name, NAME, 'service()');
   if (factory !== null) checkValue('factory', factory, FACTORY, 'service()');
   checkOptions(RULES, options, 'service()');
+
   const { idempotent = [], signal, openTimeoutMs = DEFAULT_OPEN_TIMEOUT_MS } = options;
   const handle = new ServiceHandle(node, {
     name,
@@ -54,12 +55,14 @@ export function service<M extends Methods>(
     idempotent: [...idempotent],
     openTimeoutMs,
   });
+
   const close = (): void => {
     const message = `Service ${formatValue(name)} was closed by its signal. Call service() again to reopen it.`;
     handle.close(new DoyenError('service-closed', message, { cause: signal?.reason }));
   };
   if (signal?.aborted) close();
   else signal?.addEventListener('abort', close, { once: true });
+
   return createProxy(handle);
 }
 

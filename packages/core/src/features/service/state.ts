@@ -104,6 +104,7 @@ export class SharedState<T> extends TypedEventTarget<{ change: Event }> {
         { cause: term.signal.reason },
       );
     }
+
     const { payloads, stateSync } = this.#endpoint;
     const payload = payloads.pack(next, operation, 'value');
     const value = payloads.unpack(payload, operation, 'value');

@@ -27,11 +27,13 @@ export class Wait {
   review(): void {
     if (this.#isDone) return;
     this.#cancelTimer?.();
+
     const timeoutMs = this.#timeoutMs();
     if (timeoutMs <= 0) {
       this.end();
       return;
     }
+
     const remainingMs = Math.max(0, this.#startedAt + timeoutMs - this.#clock.now());
     this.#cancelTimer = this.#clock.timer(() => {
       // If this node was paused, the timer can fire ahead of answers that arrived in time. Ending

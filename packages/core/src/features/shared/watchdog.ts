@@ -8,6 +8,7 @@ export function watchdogOf(
 ): SharedContext['watchdog'] {
   return (ms) => {
     checkValue('ms', ms, POSITIVE, 'watchdog()');
+
     let dueAt = clock.now() + ms;
     const watch = async () => {
       for (let leftMs = ms; leftMs > 0; leftMs = dueAt - clock.now()) await sleep(leftMs);
@@ -15,6 +16,7 @@ export function watchdogOf(
     };
     // `sleep()` rejects when the run ends, which ends the watchdog too.
     watch().catch(() => undefined);
+
     return () => {
       dueAt = clock.now() + ms;
     };

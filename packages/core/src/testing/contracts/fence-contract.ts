@@ -68,6 +68,7 @@ export function fenceContract<B extends FenceHarness>(options: FenceContractOpti
   const rule = (title: string, body: (harness: B) => Promise<void>) => {
     it(title, () => withHarness(options, body), timeoutMs);
   };
+
   describe('fence contract', () => {
     orderTests(rule);
     openTests(rule);
@@ -166,6 +167,7 @@ function contentionTests(it: Test): void {
         `admitted in epoch ${epoch}: ${admitted}`,
       );
     }
+
     assertOrdered(await harness.effects(), ROUNDS * 3);
   });
 
@@ -183,6 +185,7 @@ function contentionTests(it: Test): void {
           : client.append(token(epoch, holder), `${epoch} ${holder}`),
       );
     }
+
     const outcomes = await Promise.allSettled(acts);
     for (const outcome of outcomes) {
       if (outcome.status === 'rejected' && !(outcome.reason instanceof FencedError)) {
@@ -211,6 +214,7 @@ function tokenTests(it: Test): void {
   it('X1: rejects a malformed token with bad-token and changes nothing', async (harness) => {
     const client = await harness.client();
     await client.append(token(5), '5');
+
     const poisoned: unknown[] = [
       2 ** 53 - 1,
       2 ** 53,
@@ -223,6 +227,7 @@ function tokenTests(it: Test): void {
       6n,
     ];
     const malformed = poisoned.map((epoch) => ({ ...token(5), epoch }));
+
     for (const wrong of [...malformed, { ...token(6), holder: '' }, 'a guid', null]) {
       for (const attempt of [
         client.fence.open(wrong as FencingToken),
@@ -236,6 +241,7 @@ function tokenTests(it: Test): void {
         );
       }
     }
+
     equal(await client.fence.highestEpoch(), 5, 'highestEpoch()');
     await assertEffects(harness, '5');
   });
@@ -245,6 +251,7 @@ function restartTests(it: Test): void {
   it('X1: the high-water mark and its holder survive a restart', async (harness) => {
     await (await harness.client()).append(token(34), '34');
     await restart(harness);
+
     const client = await harness.client();
     equal(await client.fence.highestEpoch(), 34, 'highestEpoch()');
     await assertFenced(client.append(token(33), 'late'), 'stale', 34);
@@ -273,6 +280,7 @@ function restartTests(it: Test): void {
         if (epoch > ROUNDS) resolve();
       }
     };
+
     // Some effects are stale, since newer ones overtake them; the restart makes others fail.
     const acts = Array.from({ length: IN_FLIGHT }, (_, index) => rejectionOf(act(index + 1)));
     await Promise.race([isBusy, Promise.all(acts)]);
@@ -280,6 +288,7 @@ function restartTests(it: Test): void {
       isStopped = true;
     });
     await Promise.all(acts);
+
     const { fence } = await harness.client();
     const effects = await harness.effects();
     const lost = confirmed.filter((text) => !effects.includes(text));

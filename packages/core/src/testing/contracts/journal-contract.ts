@@ -53,6 +53,7 @@ export function journalContract<H extends JournalHarness>(
   const { describe, it } = options.suite ?? globalSuite('journalContract');
   const { isErasable = true, timeoutMs = 60_000 } = options.capabilities ?? {};
   const test: Test = (title, body) => it(title, () => withHarness(options, body), timeoutMs);
+
   describe('journal contract', () => {
     entryTests(test);
     sharingTests(test);
@@ -124,6 +125,7 @@ function sharingTests(it: Test): void {
         return seen;
       }),
     );
+
     const all = await open().read();
     equal(all.length, 9, 'number of entries');
     for (const seen of views) await returns(seen, all.slice(0, seen.length));
@@ -194,8 +196,10 @@ function erasureTests(it: Test): void {
     const reader = await fill(open(), ['a']);
     const writer = await fill(open(), ['b']);
     const compactor = await fill(open(), ['c']);
+
     check(harness.erase !== undefined, 'Add erase() to the harness, or set isErasable to false.');
     await harness.erase?.();
+
     await fails(reader.read());
     await fill(open(), ['x', 'y', 'z']);
     await fails(writer.append('d'));
@@ -215,6 +219,7 @@ async function withHarness<H extends JournalHarness>(
     handles.push(journal);
     return journal;
   };
+
   try {
     await body(open, harness);
   } finally {

@@ -82,6 +82,7 @@ export class Recorder implements TransportHandler {
           ),
         );
       }, withinMs);
+
       const recheck = () => {
         if (!met()) return;
         clearTimeout(timer);

@@ -51,6 +51,7 @@ export function storeContract<B extends StoreHarness>(options: StoreContractOpti
   const rule = (title: string, body: (harness: B) => Promise<void>) => {
     it(title, () => withHarness(options, body), timeoutMs);
   };
+
   describe('store contract', () => {
     recordTests(rule);
     exchangeTests(rule);
@@ -142,10 +143,12 @@ function competitionTests(it: Test): void {
         one.write(KEY, bids[0], previous),
         two.write(KEY, bids[1], previous),
       ]);
+
       const winners = bids.filter((_, index) => results[index]?.status === 'fulfilled');
       equal(winners.length, 1, `winners of round ${round}`);
       const lost = results.find((result) => result.status === 'rejected');
       equal(codeOf(lost?.reason), 'storage-conflict', 'error code of the losing write');
+
       previous = winners[0] as Uint8Array;
       await assertRecord(one, previous);
       await assertRecord(two, previous);
@@ -165,6 +168,7 @@ function competitionTests(it: Test): void {
     const [writer, reader] = [await harness.open(), await harness.open()];
     const [ones, twos] = [1, 2].map((byte) => new Uint8Array(MAX_RECORD_BYTES).fill(byte));
     let previous: Uint8Array | null = null;
+
     let isWriting = true;
     const reading = (async () => {
       while (isWriting) {
@@ -180,6 +184,7 @@ function competitionTests(it: Test): void {
         );
       }
     })();
+
     try {
       for (let round = 0; round < ROUNDS; round += 1) {
         const next = (round % 2 ? ones : twos) as Uint8Array;
@@ -201,6 +206,7 @@ function copyTests(it: Test): void {
     first.fill(0);
     await writing;
     await assertRecord(store, record(1));
+
     const expected = record(1);
     const replacing = store.write(KEY, second, expected);
     second.fill(0);
@@ -279,6 +285,7 @@ function keyTests(it: Test): void {
       equal(await store.read(key), null, `record ${JSON.stringify(key)} before it is written`);
       await store.write(key, record(index), null);
     }
+
     const again = await harness.open();
     for (const [index, key] of keys.entries()) await assertRecord(again, record(index), key);
     await rejects(store.write('a', record(99), record(1)), 'storage-conflict');

@@ -56,11 +56,13 @@ export function transportContract<B extends TransportHarness>(
   options: TransportContractOptions<B>,
 ): void {
   checkRequired(CAPABILITY_RULES, options.capabilities, ['maxBytes'], 'transportContract()');
+
   const { describe, it } = options.suite ?? globalSuite('transportContract');
   const timeoutMs = (options.capabilities.eventTimeoutMs ?? 5_000) * 4;
   const rule = (title: string, body: (network: TestNetwork) => Promise<void>) => {
     it(title, () => withNetwork(options, body), timeoutMs);
   };
+
   describe('transport contract', () => {
     linkTests(rule);
     messageTests(rule);
@@ -110,15 +112,18 @@ function linkTests(it: Test): void {
   it('gives a replacement link a new key and keeps it up when the old link closes', async (network) => {
     const [one, two] = await network.pair();
     const oldKey = network.onlyLink(one);
+
     const again = network.start('b');
     await two.transport.close();
     await network.until(one, 'the old link down', () => isDown(one, oldKey));
     await network.linked(one, again);
     await network.quiet();
+
     const newKey = network.onlyLink(one);
     check(newKey !== oldKey, 'the key of the old link was used again');
     const keys = one.recorder.of('linkUp').map(({ peer }) => peer);
     equal(new Set(keys).size, keys.length, 'different keys among the links that came up');
+
     await network.delivers(one, again, 'control');
     await network.delivers(again, one, 'data');
   });
@@ -142,6 +147,7 @@ function messageTests(it: Test): void {
   it('preserves order within a lane', async (network) => {
     const [one, two] = await network.pair();
     const key = network.onlyLink(one);
+
     const sent: Record<Lane, number[]> = { control: [], data: [] };
     for (let index = 0; index < 200; index += 1) {
       const lane: Lane = index % 3 === 0 ? 'data' : 'control';
@@ -150,6 +156,7 @@ function messageTests(it: Test): void {
       bytes.set([lane === 'data' ? 1 : 0, index >> 8, index & 255]);
       if (one.transport.send(key, bytes, lane) !== 'dropped') sent[lane].push(index);
     }
+
     const total = sent.control.length + sent.data.length;
     await network.until(two, 'all messages', () => two.recorder.of('message').length >= total);
     equal(indexes(two, 0), sent.control.join(), 'order of the control lane');
@@ -193,6 +200,7 @@ function closeTests(it: Test): void {
     one.transport.send(network.onlyLink(one), Uint8Array.of(42), 'control');
     await one.transport.close();
     await network.until(two, 'the link down', () => isDown(two, farKey));
+
     // Hints travel outside the link, so they are not ordered with it.
     const last = two.recorder.reports
       .filter((report) => 'peer' in report && report.type !== 'hint')
@@ -205,10 +213,12 @@ function closeTests(it: Test): void {
     const [one, two] = await network.pair();
     const key = network.onlyLink(one);
     two.transport.send(network.onlyLink(two), Uint8Array.of(7), 'control');
+
     const closing = one.transport.close();
     const count = one.recorder.reports.length;
     equal(one.transport.send(key, Uint8Array.of(1), 'control'), 'dropped', 'send after close');
     two.transport.send(network.onlyLink(two), Uint8Array.of(8), 'control');
+
     await closing;
     await one.transport.close();
     await network.quiet();

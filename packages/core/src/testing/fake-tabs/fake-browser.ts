@@ -54,6 +54,7 @@ export class FakePage {
   readonly join = async (options: JoinTabsOptions): Promise<DoyenNode> => {
     if (this.#isGone) throw new Error('fakeTabs(): this tab has closed. Open another one.');
     options.signal?.throwIfAborted();
+
     return createTabsNode(options, {
       locks: this.#locks,
       openChannel: (name) => this.#openChannel(name),
@@ -89,6 +90,7 @@ export class FakePage {
 
   #setTimer(callback: () => void, delayMs: number): () => void {
     if (this.#isGone) return () => undefined;
+
     const cancel = (): void => {
       clearTimeout(timer);
       this.#timers.delete(timer);
@@ -97,6 +99,7 @@ export class FakePage {
       cancel();
       callback();
     };
+
     const timer = setTimeout(fire, Math.min(Math.max(delayMs, 0), MAX_TIMER_MS));
     this.#timers.add(timer);
     return cancel;
@@ -129,6 +132,7 @@ export class FakePage {
       },
       close: () => channels.delete(channel),
     };
+
     channels.set(channel, { name, page: this });
     return channel;
   }

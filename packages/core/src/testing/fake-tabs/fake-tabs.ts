@@ -31,9 +31,11 @@ let uninstall: (() => void) | undefined;
  */
 export function fakeTabs(): FakeTabs {
   uninstall?.();
+
   const browser = new FakeBrowser();
   const page = new FakePage(browser);
   const rooms = new FakeRooms();
+
   const cleanups = [
     override(roomDouble, { current: rooms }),
     () => rooms.close(),
@@ -47,6 +49,7 @@ export function fakeTabs(): FakeTabs {
     for (const cleanup of cleanups.splice(0).reverse()) cleanup();
   };
   uninstall = cleanUp;
+
   return {
     open() {
       const tab = openTab(browser);
@@ -69,6 +72,7 @@ function openTab(browser: FakeBrowser): FakeTab {
     page.close();
     for (const copy of copies.values()) copy.reset();
   };
+
   return {
     async use(handle) {
       const { resource } = find(handle, 'tab.use()');

@@ -63,6 +63,7 @@ export class Scheduler {
     const heap = this.#heap;
     swap(heap, 0, heap.length - 1);
     heap.pop();
+
     let parent = 0;
     for (;;) {
       let least = parent;
@@ -70,6 +71,7 @@ export class Scheduler {
         if (child < heap.length && isBefore(heap, child, least)) least = child;
       }
       if (least === parent) return;
+
       swap(heap, parent, least);
       parent = least;
     }

@@ -109,6 +109,7 @@ export class SimWire implements FrameChannel {
 
   #packetPassed(bytes: number): void {
     if (this.#isClosed || this.#parts.platform.condition === 'stopped') return;
+
     this.bufferedBytes -= bytes;
     this.#passedBytes += bytes;
     for (let [frame] = this.#frames; frame && frame.length <= this.#passedBytes; ) {
@@ -119,6 +120,7 @@ export class SimWire implements FrameChannel {
       this.#frames.shift();
       [frame] = this.#frames;
     }
+
     if (this.bufferedBytes > 0) this.#sendPacket();
     const drained = this.#drained;
     if (drained === null || this.bufferedBytes > MAX_FRAME_BYTES) return;

@@ -74,6 +74,7 @@ export class SimLockManager {
         passed.push(request);
       }
     }
+
     this.#waiting = passed;
     for (const request of granted) {
       if (request.mode === 'exclusive') this.#trace(request.clientId, `holds ${request.name}`);

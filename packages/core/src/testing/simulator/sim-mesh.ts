@@ -38,6 +38,7 @@ export class SimMesh implements SimEnvironment {
     this.#scheduler = scheduler;
     this.#watcher = watcher;
     this.#diskRandom = seededRandom(seed, DISK_STREAM);
+
     this.network = new SimNetwork({
       scheduler,
       random: seededRandom(seed, 1),
@@ -56,18 +57,21 @@ export class SimMesh implements SimEnvironment {
   place(id: string, parts: SimPlatformParts): SimPlace {
     const platform = new SimPlatform(parts);
     const transport = this.network.transport(id, platform);
+
     return {
       platform,
       start: ({ election: elect, voter = true, clock: _clock, device = id, ...rest }) => {
         const { store: given, ...options } = rest;
         platform.device = device;
         const election = elect?.();
+
         const isSimulated = given === true || (voter && electionMode(election) === 'quorum');
         const owner = isSimulated ? id : device;
         this.#owners.set(id, owner);
         const view = () => this.#storeOf(owner).for((callback) => platform.arrive(callback));
         platform.deviceJournal = (key) => view().journal(key);
         const store = isSimulated ? view() : given;
+
         const made = { ...options, ...(store && { store }), ...(election && { election }) };
         const resolved = resolveOptions({ ...made, cluster: this.#cluster, id, transport });
         return createNode(resolved, platform);
@@ -98,6 +102,7 @@ export class SimMesh implements SimEnvironment {
   #storeOf(owner: string): SimStore {
     const known = this.#stores.get(owner);
     if (known !== undefined) return known;
+
     const store = new SimStore({
       act: (what) => this.#watcher.trace('sim', `store ${owner} ${what}`),
       later: (callback) => {

@@ -127,6 +127,7 @@ export class SimNet {
     if (node !== undefined && (from ?? to) !== undefined) {
       throw new TypeError('sim.net.bandwidth(): pass either node, or from and to, but not both.');
     }
+
     this.#act(`bandwidth ${kbps} ${node ?? `${from ?? '*'} -> ${to ?? '*'}`}`);
     this.#network.bandwidth.limit(kbps, node ?? from, to);
     if (node !== undefined) this.#network.bandwidth.limit(kbps, undefined, node);

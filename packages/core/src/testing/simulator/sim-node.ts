@@ -101,12 +101,14 @@ function record(node: MeshNode, add: (event: Omit<SimEvent, 'at'>) => void): voi
   node.addEventListener('memberleave', ({ type, member, reason }) => {
     add({ type, member: member.id, reason });
   });
+
   node.addEventListener('statechange', ({ type, state }) => add({ type, state }));
   node.addEventListener('violation', ({ type, rule, detail }) => {
     add({ type, code: rule, reason: detail });
   });
   node.addEventListener('fault', ({ type, code, message }) => add({ type, code, reason: message }));
   if (node instanceof MeshNode) recordVoters(node, add);
+
   node.leadership.addEventListener('change', ({ type, leader, previous, epoch, reason }) => {
     add({ type, leader: idOf(leader), previous: idOf(previous), epoch, reason });
   });
@@ -124,18 +126,21 @@ function recordVoters(node: MeshNode, add: (event: Omit<SimEvent, 'at'>) => void
 
 function observe(node: MeshNode, platform: SimPlatform, watcher: SimNodeWatcher): void {
   watcher.observed({ type: 'started', node });
+
   const leave = node.leave.bind(node);
   // Every departure goes through leave(), because simulated pages never unload.
   node.leave = () => {
     watcher.observed({ type: 'ended', node, how: 'left' });
     return leave();
   };
+
   const { leadership } = node;
   const setCandidacy = leadership.setCandidacy.bind(leadership);
   leadership.setCandidacy = (isCandidate) => {
     setCandidacy(isCandidate);
     watcher.observed({ type: 'candidacy', node, isCandidate });
   };
+
   node.addEventListener('statechange', ({ state, error }) => {
     if (state === 'failed') watcher.observed({ type: 'failed', node, code: error?.code });
   });
@@ -146,6 +151,7 @@ function observe(node: MeshNode, platform: SimPlatform, watcher: SimNodeWatcher)
     const local = platform.now();
     watcher.observed({ type: 'memberleave', node, member, reason, local });
   });
+
   leadership.addEventListener('change', ({ leader, epoch, previous, reason }) => {
     const local = platform.now();
     watcher.observed({ type: 'change', node, leader, epoch, previous, reason, local });

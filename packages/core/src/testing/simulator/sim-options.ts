@@ -90,6 +90,7 @@ export function checkSimulateOptions(options: SimSettings): void {
     const value: unknown = Reflect.get(options, name);
     if (value !== undefined) checkValue(name, value, rule, 'simulate()');
   }
+
   const { seed, nodes = 3, latencyMs = [0, 0], startSpreadMs = 0 } = options;
   checkValue('seed', seed, integer(0, 2 ** 32 - 1), 'simulate()');
   if (typeof nodes === 'number') {
@@ -98,8 +99,10 @@ export function checkSimulateOptions(options: SimSettings): void {
     checkValue('nodes', nodes, NODES, 'simulate()');
     checkIds(nodes.map((node) => (typeof node === 'string' ? node : node.id)));
   }
+
   checkRange('latencyMs', latencyMs);
   checkNumber('startSpreadMs', startSpreadMs, 0, Number.MAX_SAFE_INTEGER);
+
   if (options.bandwidthKbps === undefined) return;
   checkBandwidth('bandwidthKbps', options.bandwidthKbps);
   if (options.engine === 'tabs') {

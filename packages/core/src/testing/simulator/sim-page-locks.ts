@@ -53,6 +53,7 @@ export class SimPageLocks implements Pick<LockManager, 'request' | 'query'> {
     if (problem !== null) return Promise.reject(new DOMException(problem, 'NotSupportedError'));
     const { signal, mode = 'exclusive', steal, ifAvailable } = options;
     if (signal?.aborted) return Promise.reject(signal.reason);
+
     const { manager, clientId, toBrowser, toPage, arrive } = this.#parts;
     return new Promise((resolve, reject) => {
       const release = () => toBrowser(() => manager.release(request));
@@ -61,6 +62,7 @@ export class SimPageLocks implements Pick<LockManager, 'request' | 'query'> {
         release();
         reject(signal?.reason);
       };
+
       const begin = (isHeld: boolean) => {
         if (signal?.aborted) return;
         signal?.removeEventListener('abort', abort);
@@ -68,6 +70,7 @@ export class SimPageLocks implements Pick<LockManager, 'request' | 'query'> {
         work.then(resolve, reject);
         if (isHeld) work.then(release, release);
       };
+
       const request: LockRequest = {
         name,
         mode,

@@ -121,8 +121,10 @@ export class SimPlatform implements Platform {
   /** Runs `first`, then each queued event in its own task, then any overdue timers. */
   resume(first: () => void): void {
     if (this.#condition !== 'paused') return;
+
     this.#condition = 'running';
     first();
+
     const held = this.#held;
     this.#held = [];
     const { now } = this.#scheduler;
@@ -133,6 +135,7 @@ export class SimPlatform implements Platform {
         this.arrive(callback);
       });
     }
+
     this.#resetTimers();
   }
 

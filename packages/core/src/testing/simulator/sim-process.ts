@@ -28,11 +28,13 @@ export class SimProcess {
     const { id, common, place, watcher } = parts;
     const options = { ...common, ...parts.options };
     if (options.clock !== undefined) place.platform.setClock(options.clock);
+
     this.id = id;
     this.options = parts.options;
     this.platform = place.platform;
     this.place = place;
     this.#observe = watcher.observed;
+
     this.node = watchNode(place.start(options), place.platform, watcher);
     if (options.candidate === false) {
       this.#observe({ type: 'candidacy', node: this.node, isCandidate: false });
@@ -73,6 +75,7 @@ export class SimProcess {
   /** Ends a pause or a freeze. */
   resume(): void {
     if (this.platform.condition !== 'paused') return;
+
     const { node, platform } = this;
     // Read before any of the node's tasks run: the getter itself must detect the elapsed time.
     const { isSelf } = node.leadership;
@@ -82,6 +85,7 @@ export class SimProcess {
     if (!isRestingServer) {
       this.#observe({ type: 'stalled', node, isSelf, stalledMs: platform.now() - this.#stalledAt });
     }
+
     const wasFrozen = this.#isFrozen;
     if (wasFrozen) this.#observe({ type: 'frozen', node, isSelf });
     this.#isFrozen = false;

@@ -93,6 +93,7 @@ export class SimStore {
         };
         this.#disk.later(() => (this.#failure === 'hang' ? this.#held.push(run) : run()));
       });
+
     return {
       journal: (key) => {
         const evictionCount = this.#evictionCount;

@@ -26,6 +26,7 @@ export class SimTabs implements SimEnvironment {
     const { seed, cluster, watcher, ...browser } = parts;
     this.#cluster = cluster;
     this.#watcher = watcher;
+
     this.browser = new SimBrowser({
       ...browser,
       random: seededRandom(seed, 1),
@@ -42,6 +43,7 @@ export class SimTabs implements SimEnvironment {
 
   place(id: string, platform: SimPlatformParts): SimPlace {
     const page = this.browser.page(id, platform);
+
     return {
       platform: page,
       start: (options) => {

@@ -77,12 +77,14 @@ export class Simulation {
   /** @internal */
   constructor(options: SimulateOptions) {
     checkSimulateOptions(options);
+
     const { seed, nodes = 3, startSpreadMs = 0, cluster = 'sim' } = options;
     this.#options = options;
     this.#nodeOptions = nodeOptionsOf(options);
     this.seed = seed;
     this.cluster = cluster;
     this.#random = seededRandom(seed, 0);
+
     const listed =
       typeof nodes === 'number'
         ? Array.from({ length: nodes }, (_, index) => `n${index + 1}`)
@@ -90,6 +92,7 @@ export class Simulation {
     const all = listed.map((node) => (typeof node === 'string' ? { id: node } : node));
     this.#trace = new Trace(`# seed ${seed}, nodes ${all.map(({ id }) => id).join(' ')}`);
     this.#environment = this.#makeEnvironment();
+
     this.#mode = this.isOfTabs ? 'tabs' : electionMode(options.election?.());
     const detection = { ...DEFAULTS.detection, ...options.detection };
     this.#checker = allCheckers({
@@ -100,6 +103,7 @@ export class Simulation {
       exclusiveEpochs: this.#mode !== 'rank',
       hasLastResort: this.#mode === 'quorum',
     });
+
     for (const { id, ...own } of all) {
       this.#start(id, own, between(this.#random, [0, startSpreadMs]));
     }
@@ -191,6 +195,7 @@ export class Simulation {
         signal?.removeEventListener('abort', abort);
         resolve();
       });
+
       if (signal?.aborted) abort();
       else signal?.addEventListener('abort', abort, { once: true });
     });
@@ -329,6 +334,7 @@ export class Simulation {
   fence(name: string): SimFence {
     const known = this.#fences.get(name);
     if (known !== undefined) return known;
+
     let lastLine = '';
     const fence = new SimFence(this.cluster, (use) => {
       const entry = { at: this.now, ...use };
@@ -340,6 +346,7 @@ export class Simulation {
       this.#observe({ type: 'fence', name, entry });
       return entry;
     });
+
     this.#fences.set(name, fence);
     return fence;
   }
@@ -384,12 +391,14 @@ export class Simulation {
     this.#startCount += 1;
     const seeded = seededRandom(this.seed, 1 + this.#startCount);
     const offsetMs = Math.floor(seeded() * MAX_CLOCK_OFFSET_MS);
+
     // The instance id is drawn first, and must be unique even when jitter is off.
     let isNamed = false;
     const random = () => (isNamed && this.#options.jitter === false ? 0.5 : seeded());
     const clock = new SimClock(this.#scheduler, startAt, offsetMs);
     const ran = () => this.#touched.add(process);
     const platform = { scheduler: this.#scheduler, clock, random, startAt, ran };
+
     const process = new SimProcess({
       id,
       options: own,
@@ -402,6 +411,7 @@ export class Simulation {
       },
     });
     isNamed = true;
+
     this.#processes.set(id, process);
     this.#options.started?.(process.node, this);
     return process.node;
@@ -420,6 +430,7 @@ export class Simulation {
         'The simulation is already running. Await the previous run() or runUntil() first.',
       );
     }
+
     this.#isRunning = true;
     const settling = new Settling();
     try {
@@ -427,10 +438,12 @@ export class Simulation {
         await settling.settle();
         this.#check();
         if (isMet()) return true;
+
         const task = this.#scheduler.take(until);
         if (task === null) break;
         task.run();
       }
+
       this.#scheduler.advanceTo(until);
       return isMet();
     } finally {
@@ -444,11 +457,13 @@ export class Simulation {
       if (process.platform.condition === 'running') this.#observe(readOf(process.node));
       this.#checkQueue(`the queue of ${process.id}`, process.platform.heldCount);
     }
+
     if (this.#touched.size > 0) {
       if (this.#mode === 'quorum') this.#checkLeases();
       if (this.#mode === 'tabs') this.#checkClaims();
     }
     this.#touched.clear();
+
     this.#checkQueue('the network', this.#scheduler.size);
     if (this.#violation !== null) throw this.#error(this.#violation);
   }

@@ -90,11 +90,13 @@ export class Links implements LinkOwner {
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);
+
     for (const link of this.#links.values()) link.close();
     this.#links.clear();
     this.#byKey.clear();
     this.#lobby?.close();
     this.#lobby = null;
+
     // Release the lock last, so that the goodbyes are sent before peers see it freed.
     this.#release?.();
     this.#release = null;
@@ -220,6 +222,7 @@ export class Links implements LinkOwner {
     // The browser may still list the lock that this instance just released.
     const isOwn = instanceOf(seat) === instance;
     if (this.#isClosed || isOwn || this.#links.has(seat)) return;
+
     if (this.#links.size < maxLinks) {
       this.#links.set(seat, new Link(this, seat, isHeld));
       this.#options.siblings.changed();

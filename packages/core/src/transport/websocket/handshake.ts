@@ -48,6 +48,7 @@ export class Handshake {
   /** Handles the peer's next message. Returns a refusal if the handshake has failed. */
   receive(data: unknown): Refusal | null {
     if (this.#other) return this.#verifyProof(data, this.#other);
+
     const other = readGreeting(data);
     if (!other) return [CLOSE.malformed, 'no greeting'];
     if (!other.nonce !== !this.#own.nonce) return UNAUTHENTICATED;
@@ -58,6 +59,7 @@ export class Handshake {
     }
     // The URL may point back to this node.
     if (other.instance === this.#own.instance) return [CLOSE.itself, 'itself'];
+
     this.#other = other;
     if (this.#isDialer) this.greet();
     if (this.#secret) this.#send(this.#secret.prove(...this.#parts(this.#own, other)));

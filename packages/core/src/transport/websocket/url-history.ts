@@ -20,10 +20,12 @@ export class UrlHistory {
   add(instance: string): boolean {
     const instances = this.#instances;
     if (this.isBalanced || instance === instances.at(-1)) return false;
+
     // A restart or a late DNS update also changes where a URL leads, but does not change it back.
     const hasReturned = instances.includes(instance);
     instances.push(instance);
     if (instances.length > REMEMBERED_INSTANCES) instances.shift();
+
     // A working link is not dialed again, so it can take days to see an instance return. There is
     // an earlier sign: a node's only URL leads both to itself and to others only if it is balanced.
     const isShared = this.#isOnlyUrl && instances.length > 1 && instances.includes(this.#self);

@@ -29,9 +29,11 @@ export function applyRequest(state: AcceptorState, request: Write): AcceptorStat
     if (state.history?.head.ballot !== ballot) return state;
     return { ...state, history: addChunk(state.history, request.number, request.chunk) };
   }
+
   // A newer coordinator has recovered from what this acceptor reported. If the old one could still
   // commit a step here, its caller would see a success that the newer one then overwrites.
   if (compareBallots(ballot, state.promised) < 0) return state;
+
   if (request.type === 'accept' && request.update) {
     const history = applyUpdate(state.history, request.update);
     // A delayed update can carry a snapshot that this acceptor is already past. Storing it would
@@ -40,6 +42,7 @@ export function applyRequest(state: AcceptorState, request: Write): AcceptorStat
     const isNewer = history && compareStamps(history.head, stampOf(state.history?.head)) > 0;
     if (isNewer && history.head.ballot === ballot) return { ...state, promised: ballot, history };
   }
+
   return ballot === state.promised ? state : { ...state, promised: ballot };
 }
 
@@ -56,6 +59,7 @@ export function replyTo(
   { settledId, wantsTime, ...observations }: Observations = NO_OBSERVATIONS,
 ): Message {
   if (request.ballot !== ballot) return { type: 'nack', ballot };
+
   if (request.type === 'accept') {
     const { sequence } = request;
     const stamp = stampOf(history?.head);
@@ -69,10 +73,12 @@ export function replyTo(
       ...(wantsTime && { wantsTime }),
     };
   }
+
   if (request.type === 'fetch') {
     const update = history ? updateSince(history, request.base) : { deltas: [] };
     return { type: 'fetched', ballot, update };
   }
+
   const header = history && headerOf(history.head);
   const bytes = history ? sizeOf(history.head) : 0;
   return { type: 'promise', ballot, voter, header, bytes, ...observations };

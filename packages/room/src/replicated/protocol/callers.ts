@@ -85,6 +85,7 @@ export function releaseOutcomes<Table extends CallerTable>(
     const [oldest] = record.outcomes;
     const settledId = oldest ? settledIdOf(record) : 0;
     if (!oldest || oldest.id > settledId) continue;
+
     const outcomes = record.outcomes.filter(({ id }) => id > settledId);
     result = withRecord(result, { ...record, outcomes });
   }
@@ -117,6 +118,7 @@ function retireGroup<Table extends CallerTable>(table: Table): Table {
       undoneId === undefined ? [instance, id] : [instance, id, undoneId, skippedId],
     ),
   };
+
   const callers = table.callers.filter((record) => !records.includes(record));
   return { ...table, callers, retired: [...table.retired, group] };
 }

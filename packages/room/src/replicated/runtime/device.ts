@@ -19,11 +19,13 @@ export async function identifyDevice({
 }: FeatureHost): Promise<string> {
   const { topology, platform } = engine;
   if (topology.device !== undefined) return topology.device;
+
   // Without the key, the fallback below identifies the device.
   const reading = storedBrowserKey().catch(() => null);
   const key = await within(BROWSER_KEY_MS, reading, { clock: platform });
   // The key itself would let peers recognize this browser in other clusters.
   if (key !== null && key !== TIMED_OUT) return shortHash(`${cluster}\n${key}`);
+
   return topology.kind === 'quorum' || (topology.kind === 'devices' && topology.hasStore)
     ? id
     : instance;

@@ -25,6 +25,7 @@ export class HangDetector {
     const tracked = operation.finally(() => {
       isSettled = true;
     });
+
     try {
       return await this.#deadline.watch(tracked);
     } finally {

@@ -20,6 +20,7 @@ export class JournalDeadline {
     const { timeoutMs } = this;
     const startedAt = this.#clock.now();
     let hasSucceeded = false;
+
     try {
       const result = await awaitJournal(timeoutMs, operation, this.#clock);
       hasSucceeded = true;

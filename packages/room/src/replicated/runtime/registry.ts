@@ -49,16 +49,19 @@ class Registry implements Feature {
         `${definition.operation}: persist: false works only among devices. Tabs and quorum() commit by storing the state. Use shared() for a value in memory, or call forget() when you are done.`,
       );
     }
+
     // A state that is closed while its node runs has been forgotten, and can be opened afresh.
     if (known && (!known.closed || hasEnded(this.#node.engine.state))) {
       known.redefine(definition);
       return known;
     }
+
     if (!known && this.#drivers.size >= MAX_REPLICATED_STATES) {
       throw new RangeError(
         `replicated(): cannot open ${formatValue(definition.name)}: a node has at most ${MAX_REPLICATED_STATES} replicated states.`,
       );
     }
+
     const counters = known?.counters ?? {
       callId: 0,
       ballot: 0,
@@ -71,6 +74,7 @@ class Registry implements Feature {
       counters,
     });
     this.#drivers.set(definition.name, driver);
+
     if (hasEnded(this.#node.engine.state)) driver.close(leftError());
     // A deletion that is still under way would otherwise remove what the new replica saves.
     driver.started = Promise.allSettled([known?.deletion]).then(() => driver.start(this.#device));
@@ -107,13 +111,16 @@ class Registry implements Feature {
       this.#close(event.error);
       return;
     }
+
     if (event.type === 'memberjoin') this.#departed.delete(event.member.instance);
     if (event.type === 'memberleave' && event.reason !== 'evicted') this.#onDeparture(event.member);
+
     const isLoss = event.type === 'memberleave' || event.type === 'membersuspect';
     // The previous leader may be a tab that was never a member here, such as one with the same id.
     const isPromotion = event.type === 'change' && event.leader?.instance === this.#node.instance;
     const member = event.type === 'memberupdate' ? event.member : null;
     const isHidden = member?.link === 'self' && member.visibility === 'hidden';
+
     for (const driver of this.#running) {
       const { loop, replica } = driver;
       if (isHidden) driver.onHidden();
@@ -140,8 +147,10 @@ class Registry implements Feature {
       }
       return;
     }
+
     const packet = decodePacket(this.#node, from, data);
     if (!packet) return;
+
     const [name, message] = packet;
     const driver = this.#drivers.get(name);
     if (driver?.deletion) {
@@ -189,6 +198,7 @@ class Registry implements Feature {
             `Voter ${formatValue(id)} was removed, but ${formatValue(driver.name)} still depends on it. Keep it running, and check that every other voter has called replicated().`,
           );
         }
+
         driver.loop.schedule();
         await pause(platform, REMOVAL_CHECK_MS);
       }

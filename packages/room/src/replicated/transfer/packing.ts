@@ -10,6 +10,7 @@ import { MAX_TRANSFER_BYTES } from './frames.ts';
 /** Returns `null` if the message has nothing in common with the sources. */
 export function pack(message: Uint8Array, sources: readonly Uint8Array[]): Uint8Array | null {
   if (sources.length === 0) return null;
+
   const pieces: Uint8Array[] = [];
   let packedUntil = 0;
   const emit = ({ start, source, offset, length }: Run): void => {
@@ -20,12 +21,14 @@ export function pack(message: Uint8Array, sources: readonly Uint8Array[]): Uint8
     pieces.push(new Uint8Array(instruction.buffer), message.subarray(packedUntil, start));
     packedUntil = start + length;
   };
+
   for (let at = 0; at + BLOCK_BYTES <= message.length; ) {
     const run = findRun(message, at, packedUntil, sources);
     if (run) emit(run);
     // The two strides have no common divisor, so they line up within any run of 4 KiB.
     at = run ? packedUntil : at + BLOCK_BYTES - 1;
   }
+
   if (pieces.length === 0) return null;
   emit({ start: message.length, source: 0, offset: 0, length: 0 });
   return concat(pieces);
@@ -41,12 +44,14 @@ export function unpack(packed: Uint8Array, sources: readonly Uint8Array[]): Uint
     const [literalBytes, source, offset, length] = [field(0), field(1), field(2), field(3)];
     const literal = packed.subarray(at + INSTRUCTION_BYTES, at + INSTRUCTION_BYTES + literalBytes);
     const run = sources[source]?.subarray(offset, offset + length);
+
     at += INSTRUCTION_BYTES + literalBytes;
     size += literalBytes + length;
     const isShort = length < MIN_RUN_BYTES && at < packed.length;
     if (run?.length !== length || isShort || at > packed.length || size > MAX_TRANSFER_BYTES) {
       throw new RangeError('a packed message has an invalid instruction');
     }
+
     pieces.push(literal, run);
   }
   return concat(pieces);
@@ -69,11 +74,13 @@ function findRun(message: Uint8Array, at: number, floor: number, sources: readon
   for (const [source, bytes] of sources.entries()) {
     const offset = blocksOf(bytes).get(hash);
     if (offset === undefined) continue;
+
     const shift = offset - at;
     let [start, end] = [at, at];
     while (end < message.length && message[end] === bytes[end + shift]) end += 1;
     if (end - at < BLOCK_BYTES) continue;
     while (start > floor && message[start - 1] === bytes[start - 1 + shift]) start -= 1;
+
     const length = end - start;
     if (length >= (best?.length ?? MIN_RUN_BYTES)) {
       best = { start, source, offset: start + shift, length };

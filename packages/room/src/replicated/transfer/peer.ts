@@ -132,6 +132,7 @@ export class TransferPeer {
       if (env.isDue(movedAt + ABANDON_MS)) this.downloads.delete(kind);
     }
     if (this.#sources.length > 0 && env.isDue(this.#movedAt + SOURCE_MS)) this.#sources = [];
+
     for (const [kind, each] of this.#outgoing) {
       // The later messages wait too, or a step could overtake the input that it should refer to.
       if (!each.encoded && !this.#listener.admitUpload(each.bytes)) break;
@@ -176,15 +177,18 @@ export class TransferPeer {
     const outgoing = this.#outgoing.get(kind);
     const upload = outgoing?.upload;
     if (!outgoing?.encoded || upload?.id !== id) return;
+
     if (problem === 'source') {
       this.#sources = [];
       outgoing.upload = null;
       return;
     }
+
     const { movedAt } = upload;
     upload.onAcknowledged(acknowledgment);
     if (upload.movedAt > movedAt) this.#onProgress(null);
     if (!upload.isDone) return;
+
     this.#end(kind);
     this.#last = { movedAt: upload.movedAt, window: upload.window };
     this.#remember(kind, { key: id, bytes: outgoing.encoded });
@@ -196,8 +200,10 @@ export class TransferPeer {
     if (end > total || (end < total && bytes.length > 0 && bytes.length < MIN_PART_BYTES)) {
       throw new RangeError('a part has an invalid length');
     }
+
     const download = this.#downloadOf(part);
     if (!download) return;
+
     const acknowledge = (problem?: Acknowledgment['problem']) => {
       const { received } = download;
       this.#listener.sendFrame({
@@ -209,27 +215,32 @@ export class TransferPeer {
         ...(problem && { problem }),
       });
     };
+
     if (offset > download.received) {
       acknowledge('gap');
       return undefined;
     }
+
     // A part that adds little counts as lost, which bounds the number of pieces.
     const newBytes = end - download.received;
     if (newBytes < (end < total ? MIN_PART_BYTES : 1)) {
       acknowledge();
       return undefined;
     }
+
     const sources = part.sources?.map((key) => this.#sources.find((each) => each.key === -key));
     if (sources && !sources.every((each) => each !== undefined)) {
       acknowledge('source');
       return undefined;
     }
+
     download.parts.push(bytes.slice(-newBytes));
     download.received = end;
     download.movedAt = this.#env.now();
     this.#onProgress(kind);
     acknowledge();
     if (end < total) return;
+
     const whole = concat(download.parts.splice(0));
     const message = sources ? unpack(whole, sources.map(bytesOf)) : whole;
     this.#remember(kind, { key: -id, bytes: message });
@@ -244,11 +255,13 @@ export class TransferPeer {
       if (known.total !== total) throw new RangeError('a transfer has changed its length');
       return known;
     }
+
     this.downloads.delete(kind);
     const unfinished = this.#listener.allDownloads().filter((each) => each.received < each.total);
     const reserved = unfinished.reduce((sum, each) => sum + each.total, total);
     // The sender keeps asking, and continues once the other transfers have ended.
     if (reserved > 2 * MAX_TRANSFER_BYTES) return undefined;
+
     const download = { id, total, received: 0, parts: [], movedAt: this.#env.now() };
     this.downloads.set(kind, download);
     return download;

@@ -62,9 +62,11 @@ export class Upload {
   poll(send: (part: Part, bytes?: Uint8Array) => void): void {
     const size = Math.max(MIN_PART_BYTES, Math.min(this.window >> 2, LARGEST_PART_BYTES));
     const next = () => ({ ...this.#header, round: this.#round, offset: this.#sent });
+
     // The answer to an empty part reveals a loss. If the link is only slow, no copy adds to the
     // delay.
     if (this.#probe.attempt()) send(next());
+
     while (this.#sent < this.#bytes.length) {
       const end = Math.min(this.#sent + size, this.#bytes.length);
       if (end - this.#received > this.window) break;
@@ -87,6 +89,7 @@ export class Upload {
       const delivered = Math.max(...this.#samples, MIN_PART_BYTES);
       this.window = Math.min(Math.floor(2 * delivered), MAX_TRANSFER_WINDOW_BYTES);
     }
+
     this.#received = received;
     this.#sent = Math.max(this.#sent, received);
     this.movedAt = now;

@@ -14,6 +14,7 @@ type Match = readonly [oldIndex: number, newIndex: number];
 /** Aligns two arrays on the items that they share by identity, and returns what lies in between. */
 export function findGaps(before: readonly unknown[], after: readonly unknown[]): Gap[] {
   const { start, oldEnd, newEnd } = findChangedRange(before, after);
+
   // An item that only one side has cannot match. Leaving those out makes any number of added,
   // removed and edited items free, so that only moves and repeated values count toward
   // `MAX_EDIT_DISTANCE`.
@@ -23,6 +24,7 @@ export function findGaps(before: readonly unknown[], after: readonly unknown[]):
     oldIndexes.map((index) => before[index]),
     newIndexes.map((index) => after[index]),
   );
+
   const gaps: Gap[] = [];
   let [oldStart, newStart] = [start, start];
   for (const [x, y] of matches) {
@@ -75,6 +77,7 @@ function findCommonSubsequence(a: readonly unknown[], b: readonly unknown[]): Ma
     // The work grows with the square of the distance, and a map can have a thousand unrelated rows.
     Math.sqrt(8 * (a.length + 32)),
   );
+
   for (let distance = 0; distance <= maxDistance; distance += 1) {
     for (let diagonal = -distance; diagonal <= distance; diagonal += 2) {
       const [deleting, inserting] = [furthest.get(diagonal - 1), furthest.get(diagonal + 1)];
@@ -82,6 +85,7 @@ function findCommonSubsequence(a: readonly unknown[], b: readonly unknown[]): Ma
       const start = isDeletion ? deleting.end + 1 : (inserting?.end ?? 0);
       let end = start;
       while (end < a.length && end - diagonal < b.length && a[end] === b[end - diagonal]) end += 1;
+
       const path = { previous: isDeletion ? deleting : inserting, diagonal, start, end };
       if (end >= a.length && end - diagonal >= b.length) return matchesOf(path);
       furthest.set(diagonal, path);

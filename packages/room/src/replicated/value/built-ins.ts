@@ -12,6 +12,7 @@ export function saveBuiltIns(): () => boolean {
   const originals = new Map<object, Original>();
   const save = (object: object | null): void => {
     if (!object || Object(object) !== object || originals.has(object)) return;
+
     const prototype = Reflect.getPrototypeOf(object);
     const properties = new Map(Reflect.ownKeys(object).map((key) => [key, describe(object, key)]));
     originals.set(object, { prototype, properties });
@@ -19,6 +20,7 @@ export function saveBuiltIns(): () => boolean {
     for (const { value } of properties.values()) save(value);
   };
   save(Array);
+
   return () => {
     let hasChanged = false;
     originals.forEach((original, object) => {
@@ -34,11 +36,13 @@ export function saveBuiltIns(): () => boolean {
 function restore(object: object, { prototype, properties }: Original): boolean {
   let hasChanged = Reflect.getPrototypeOf(object) !== prototype;
   if (hasChanged) Reflect.setPrototypeOf(object, prototype);
+
   for (const key of Reflect.ownKeys(object)) {
     if (properties.has(key)) continue;
     Reflect.deleteProperty(object, key);
     hasChanged = true;
   }
+
   properties.forEach((original, key) => {
     const current = Reflect.getOwnPropertyDescriptor(object, key);
     if (current && is(current.value, original.value)) return;
@@ -47,6 +51,7 @@ function restore(object: object, { prototype, properties }: Original): boolean {
     Reflect.defineProperty(object, key, original);
     hasChanged = true;
   });
+
   return hasChanged;
 }
 

@@ -57,6 +57,7 @@ class AddressRouter implements Router {
       connection.write(frame);
       return;
     }
+
     const { address, type } = head;
     // The server also routes `name\0session` to a provider of `name` that has no
     // `sessionAwareness`.
@@ -65,6 +66,7 @@ class AddressRouter implements Router {
       client.evict({ type: 'unshare', reason: 'address-in-use' });
       return;
     }
+
     if (type === CLOSE) {
       this.#close(address);
       return;
@@ -73,6 +75,7 @@ class AddressRouter implements Router {
       connection.renew(client, isCustom(HOCUSPOCUS, head) ? frame : undefined);
       return;
     }
+
     this.#holders.set(address, client);
     if (type === AUTH && connection.isLate(client)) this.#awaitReply(client);
     connection.write(frame);
@@ -81,19 +84,23 @@ class AddressRouter implements Router {
   fromServer(frame: Frame, head: Head | null): void {
     const connection = this.#connection;
     this.#receivedCount += 1;
+
     // Version 4's ping has no address.
     if (!head) {
       for (const client of connection.clients) connection.deliver(client, frame);
       return;
     }
+
     const holder = this.#holders.get(head.address);
     if (!holder) return;
+
     // A client that joined an open connection is judged by that connection's cookie, which may
     // predate the user's login. Retry on a new connection before passing on a restriction.
     if (connection.isLate(holder) && (isRefusal(head) || isReadOnlyGrant(head))) {
       connection.renew(holder);
       return;
     }
+
     if (isAnswer(head)) holder.isSynced = true;
     connection.deliver(holder, frame);
   }

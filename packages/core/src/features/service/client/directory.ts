@@ -54,12 +54,14 @@ export class Directory {
     const { sessions, payloads } = this.#context;
     const { leader } = sessions;
     const announced = (leader && this.#listingOf(leader).names) ?? [];
+
     return [...new Set([...names, ...announced])].sort().map((name) => {
       if (leader && this.isMissing(leader, name)) return { name, status: 'missing', error: null };
       const status = leader && this.statusOf(leader, name);
       if (status?.type !== 'failed') {
         return { name, status: status?.type ?? 'waiting', error: null };
       }
+
       const error = unpackError(payloads, status.payload, name);
       return {
         name,
@@ -75,10 +77,12 @@ export class Directory {
     if (!leader) {
       return 'the cluster has no leader. Check that a candidate is running and, with quorum(), that a majority of voters is reachable.';
     }
+
     const subject = `the leader (${leader.member.id})`;
     if (this.isMissing(leader, service)) {
       return `${subject} has no service ${formatValue(service)}. Keep the service defined on every member that can lead, or give it a cluster of its own.`;
     }
+
     const status = this.statusOf(leader, service);
     if (status?.type === 'failed' && (status.kind === 'outage' || status.kind === 'delayed')) {
       const error = describeThrown(unpackError(this.#context.payloads, status.payload, service));
@@ -86,6 +90,7 @@ export class Directory {
         ? `${subject} is waiting to reconnect. The last error was: ${error}`
         : `${subject} is still opening the service. ${error}`;
     }
+
     const type = status?.type;
     if (type === 'opening' || type === 'failed') {
       return `${subject} is still opening the service. Raise timeoutMs, or check why the factory has not resolved.`;

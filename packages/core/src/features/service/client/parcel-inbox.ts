@@ -70,6 +70,7 @@ export class ParcelInbox {
     if (!hold) return;
     this.#holds.delete(session);
     hold.cancelTimer?.();
+
     // Delivering a stream's later items, or its end, would hide the gap from a reader that resumes.
     const interrupted = new Set<number>();
     for (const message of hold.messages) {

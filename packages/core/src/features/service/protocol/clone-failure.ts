@@ -25,6 +25,7 @@ function findUncloneableLeaf(root: Part): Part | undefined {
   for (const part of queue) {
     const children = childrenOf(part);
     if (!children && !isCloneable(part.value)) return part;
+
     for (const child of children ?? []) {
       if (!seen.has(child.value)) queue.push(child);
       seen.add(child.value);
@@ -49,6 +50,7 @@ function findProxy(root: Part): Part {
       if (!seen.has(child.value)) queue.push(child);
       seen.add(child.value);
     }
+
     if (!hasFailingChild) return part;
   }
   return root;

@@ -23,6 +23,7 @@ export async function runFactory(
     const message = `The factory of service ${formatValue(name)} has not resolved after ${formatDuration(slowMs)}. Calls are waiting for it.`;
     fault('service-slow', message);
   }, slowMs);
+
   try {
     // The result is examined even if the wait is over by then, because it may be a cleanup
     // function.

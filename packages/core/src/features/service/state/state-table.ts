@@ -156,6 +156,7 @@ export class StateTable {
       if (entry?.createdInEpoch !== this.#context.tenure.epoch || epoch >= entry.createdInEpoch) {
         continue;
       }
+
       entry.createdInEpoch = 0;
       this.#context.fault(
         'internal-error',

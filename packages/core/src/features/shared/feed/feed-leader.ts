@@ -109,6 +109,7 @@ export class FeedLeader implements FeedService {
     } else {
       sources.addExtra(reader, after, { isRetry, refusals });
     }
+
     return reader;
   }
 

@@ -50,6 +50,7 @@ export class Sources implements ExtraOwner {
     // ahead of it. With a fixed grace period, the listener would load snapshots forever.
     const graceMs = Math.min(GRACE_MS * 4 ** refusals, MAX_WAIT_MS);
     const extra = new ExtraSource({ start: cursor, graceMs, isSuspect: isRetry }, this.#run, this);
+
     extra.add(reader, cursor);
     this.#extras.push(extra);
     this.#scheduleReview();

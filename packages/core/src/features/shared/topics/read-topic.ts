@@ -32,6 +32,7 @@ export async function readTopic(
   const operation = `${route.name}.listen()`;
   const backoff = new RestartBackoff();
   const isWanted = () => !signal.aborted && !node.isLeaving();
+
   /**
    * The last error's message, so that repeats are not logged. A topic that the server keeps
    * refusing fails every 10 s, which would flood the console.
@@ -43,6 +44,7 @@ export async function readTopic(
     else if (error.message !== logged) console.warn('[doyen]', error);
     logged = error.message;
   };
+
   const deliver = (item: TopicItem): void => {
     if (item.type === 'event') {
       listener.onEvent(item.event);
@@ -52,15 +54,18 @@ export async function readTopic(
       report(fromPostedError(item.error, operation));
       return;
     }
+
     logged = undefined;
     listener.onGap();
   };
+
   while (isWanted()) {
     const outcome = new Outcome(operation);
     // Passing `onRestart` makes the stream restart after a failover or an outage, instead of
     // failing.
     const options = { signal, timeoutMs: Infinity, onRestart: () => undefined };
     const startedAt = node.clock.now();
+
     try {
       route.call({ method: TOPIC_METHOD, args: [topic, options], scope: null, outcome });
       for await (const items of outcome.result as AsyncIterable<TopicItem[]>) {
@@ -71,6 +76,7 @@ export async function readTopic(
       if (!isWanted()) return;
       report(error);
     }
+
     backoff.onRunEnded(node.clock.now() - startedAt);
     await pause(node.clock, backoff.nextDelayMs(node.clock.random()));
   }

@@ -26,10 +26,12 @@ export class Topics {
       signalOf: (topic: string) => this.#topics.get(topic)?.signal,
       onClose: (topic: string) => this.#topics.delete(topic),
     };
+
     this.#owner = owner;
     signal.addEventListener('abort', () => {
       for (const topic of this.#topics.values()) topic.close(signal.reason);
     });
+
     return (handler) => {
       checkValue('handler', handler, FUNCTION, 'onTopic()');
       if (owner.handler !== missingHandler) {

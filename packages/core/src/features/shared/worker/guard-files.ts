@@ -11,6 +11,7 @@ export function guardFiles(signal: AbortSignal, untilAlone: () => Promise<unknow
   const guard = async (write: () => Promise<unknown>): Promise<unknown> => {
     await untilAlone();
     retryUntil ??= performance.now() + RELEASE_MS;
+
     for (;;) {
       signal.throwIfAborted();
       const isLastAttempt = performance.now() >= retryUntil;
@@ -22,6 +23,7 @@ export function guardFiles(signal: AbortSignal, untilAlone: () => Promise<unknow
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     }
   };
+
   closeFilesOnAbort(signal);
   for (const [className, methods] of Object.entries(WRITES)) {
     const prototype = Object(Object(globalThis)[className]?.prototype);
@@ -42,17 +44,20 @@ function closeFilesOnAbort(signal: AbortSignal): void {
   type Handle = { close(): void };
   const handles = new Set<WeakRef<Handle>>();
   const collected = new FinalizationRegistry<WeakRef<Handle>>((ref) => handles.delete(ref));
+
   const prototype = Object(globalThis.FileSystemFileHandle?.prototype);
   const create = prototype.createSyncAccessHandle;
   prototype.createSyncAccessHandle &&= async function (this: unknown, ...args: unknown[]) {
     const handle: Handle = await create.apply(this, args);
     // The worker began to exit while the file was opening, so the cleanup has missed this handle.
     if (signal.aborted) handle.close();
+
     const ref = new WeakRef(handle);
     handles.add(ref);
     collected.register(handle, ref);
     return handle;
   };
+
   // The microtask lets the application's own abort listeners use their files one last time.
   signal.addEventListener('abort', () =>
     queueMicrotask(() => {

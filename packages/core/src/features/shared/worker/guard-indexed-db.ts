@@ -15,20 +15,24 @@ export function guardIndexedDb(signal: AbortSignal, owner: DatabaseOwner): void 
   if (!globalThis.IDBFactory) return;
   const { open, deleteDatabase } = IDBFactory.prototype;
   const { transaction } = IDBDatabase.prototype;
+
   IDBFactory.prototype.open = function (...args) {
     if (args[0] !== SENTINEL) owner.onUse();
     return open.apply(this, args);
   };
+
   IDBFactory.prototype.deleteDatabase = function (name) {
     signal.throwIfAborted();
     owner.onUse();
     return deleteDatabase.call(this, name);
   };
+
   // The connection may be older than this guard.
   IDBDatabase.prototype.transaction = function (...args) {
     owner.onUse();
     const started = transaction.apply(this, args);
     if (started.mode === 'readonly') return started;
+
     signal.throwIfAborted();
     const confirmed = owner.confirm();
     if (confirmed) holdOpen(started, confirmed, signal);
@@ -44,12 +48,14 @@ function holdOpen(transaction: IDBTransaction, until: Promise<void>, signal: Abo
   const store = transaction.objectStore(transaction.objectStoreNames[0] as string);
   let isHeld = true;
   void until.then(() => (isHeld = false));
+
   const poll = (): void => {
     if (signal.aborted) {
       transaction.abort();
       return;
     }
     if (!isHeld) return;
+
     const request = store.count(0);
     request.onsuccess = poll;
     // This request fails only if the transaction has, which the application learns from its own.
@@ -58,6 +64,7 @@ function holdOpen(transaction: IDBTransaction, until: Promise<void>, signal: Abo
       event.stopPropagation();
     };
   };
+
   // An explicit commit could not be aborted.
   transaction.commit = () => undefined;
   poll();

@@ -35,6 +35,7 @@ export class Outbox {
     if (!this.#address || sizeBytes < MIN_PARCEL_BYTES) {
       return [path === 'item' ? cloneValue(value, this.#operation, path) : value];
     }
+
     const { channel: name, ...attempt } = this.#address;
     const parcelId = ++lastParcelId;
     const channel = new BroadcastChannel(name);
@@ -47,6 +48,7 @@ export class Outbox {
     } finally {
       channel.close();
     }
+
     return { parcelId, sizeBytes };
   }
 }

@@ -58,6 +58,7 @@ export class PageLink {
       copyOf(type, value);
       throw error;
     }
+
     this.#unflushedCost += costOf([value]);
     if (this.#unflushedCost < FLUSH_COST) return;
     this.#backlog.add(this.#unflushedCost);

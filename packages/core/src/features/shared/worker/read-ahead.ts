@@ -46,10 +46,12 @@ export class ReadAhead {
       for (;;) {
         const { done, value } = await this.#iterator.next();
         if (done) break;
+
         const item = this.#outbox.pack(value, 'item');
         this.#items.push(item);
         this.#sizeBytes += ITEM_OVERHEAD_BYTES + sizeOfPayload(item);
         this.#onProgress?.();
+
         if (this.#sizeBytes >= STREAM_WINDOW_BYTES) {
           await new Promise<void>((resolve) => (this.#onRoom = resolve));
         }
@@ -57,6 +59,7 @@ export class ReadAhead {
     } catch (error) {
       this.#failure = { error };
     }
+
     this.#hasEnded = true;
     this.#onProgress?.();
   }

@@ -28,13 +28,16 @@ export class LogFetcher {
     // A server lacks chunks if it has adopted a copy without its log. It does not fetch them,
     // because a visitor could forge them.
     if (number === undefined || env.isServer(env.self)) return;
+
     const key = `${number}/${ballot}`;
     if (this.#request?.key !== key) this.#request = { key, retry: new Retry(env), attempts: 0 };
     const request = this.#request;
+
     // The coordinator is asked last: it has the most to send, and can be a newcomer itself.
     const coordinator = ownerOf(ballot);
     const peers = replicas.filter((each) => each !== coordinator && env.trusts(each));
     const sources = [...peers, coordinator].filter((each) => each !== env.self);
+
     // If nobody has the chunk, asking forever would keep an idle room busy (R19).
     if (request.attempts >= ROUNDS * sources.length || !request.retry.attempt(CHUNK_BYTES)) return;
     if (request.attempts > 0) this.#turn += 1;

@@ -39,14 +39,17 @@ export class WaitingCalls {
     if (removed.size > 0) this.#chunks = filterChunks(this.#chunks, ({ id }) => !removed.has(id));
     removed.clear();
     this.#isStale = false;
+
     const all = [...backlog, ...this.#chunks];
     const kept = this.#chunks.length > 0 ? truncate(all) : backlog;
+
     const wasOverflowing = this.#isOverflowing;
     this.#isOverflowing = kept.at(-1) !== all.at(-1);
     if (this.#isOverflowing && !wasOverflowing) {
       const message = `The calls to ${formatValue(this.#env.name)} that are waiting for a host exceed ${MAX_BACKLOG_BYTES} bytes, so the latest ones would not survive a reload. Await some of them before you make more.`;
       this.#env.fault('storage-failed', message);
     }
+
     return kept;
   }
 

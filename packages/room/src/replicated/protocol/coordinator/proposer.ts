@@ -81,6 +81,7 @@ export class Proposer {
     const { env, mode, ballot } = this.#context;
     const followers = [...this.followers.values()];
     this.#staging.poll(followers, this.head.voters);
+
     const holders = followers.filter(({ stamp }) => isSameStamp(stamp, this.head));
     if (this.committed === this.head.step || isQuorum(this.head.voters, votesOf(holders))) {
       if (this.committed < this.head.step) this.#committedAt = env.now();
@@ -89,6 +90,7 @@ export class Proposer {
       this.proposedAt = Infinity;
       this.#propose();
     }
+
     const fields = { ballot, committed: this.committed, time: this.#time };
     for (const follower of followers) {
       const history = mode.isLearner(follower.instance) ? this.#committedHistory : this.#history;
@@ -107,6 +109,7 @@ export class Proposer {
     const { head } = this;
     const start = { ...head, step: head.step + 1, time: this.#time, voters: this.#nextVoters() };
     const next = reviewProvisional(this.#executor.run(start));
+
     const hasWork =
       next.callers !== head.callers ||
       next.index > head.index ||

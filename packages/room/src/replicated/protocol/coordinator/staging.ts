@@ -45,6 +45,7 @@ export class Staging {
     const { env } = this.#context;
     const current = this.#current;
     if (!current) return;
+
     const votes: (string | null)[] = [];
     for (const { instance, voter } of followers) {
       if (this.#receivers.has(instance)) continue;
@@ -56,6 +57,7 @@ export class Staging {
       current.recipients.add(instance);
     }
     if (!isQuorum(voters, votes)) return;
+
     // In a room of three, the caller and the coordinator are a quorum. The third member would see
     // none of its own calls commit until it had the input too.
     const others = followers.filter(
@@ -67,6 +69,7 @@ export class Staging {
     );
     const isReceiving = ({ instance }: Follower) => this.#receivers.has(instance);
     if (others.length > 0 && others.every(isReceiving)) return;
+
     this.#delivered.add(current.call);
     this.#current = null;
   }

@@ -20,14 +20,17 @@ export function checkCopy({ snapshot, deltas }: Update): void {
   // Each delta can copy the whole state, and all of them would be applied in one task.
   if (deltas.length > 0) throw new RangeError('a copy has deltas');
   if (!snapshot) return;
+
   // The limit on the message's length is not enough, because a number such as 1e20 takes more bytes
   // when it is serialized again.
   checkLimit('bytes', sizeOf(snapshot), MAX_COPY_BYTES);
   checkLimit('bytes in its value', sizeOf(snapshot.value), MAX_STATE_BYTES);
+
   // Steps trim these lists one item at a time, which takes minutes if they are far too long.
   checkLimit('callers', snapshot.callers.length, MAX_CALLER_RECORDS);
   checkLimit('groups of retired callers', snapshot.retired.length, MAX_RETIRED_GROUPS);
   checkLimit('timers', snapshot.timers.length, MAX_TIMERS);
+
   const numbers = Object.keys(snapshot.log.chunks);
   checkLimit('chunks in its log', numbers.length, MAX_LOG_CHUNKS);
   if (!numbers.every((number) => /^\d{1,16}$/.test(number))) {

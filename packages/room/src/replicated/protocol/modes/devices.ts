@@ -101,9 +101,11 @@ export abstract class DevicesMode implements Mode {
       return from === ownerOf(message.ballot);
     }
     if (!isRequest(message)) return true;
+
     const appointed = this.appoint(leader);
     if (appointed !== undefined) return from === appointed;
     if (from === this.env.self) return true;
+
     // The substitute's wait can end before this member's, and its recovery needs every answer.
     if (!this.watch.hears(leader) && from === this.chooseSubstitute(leader)) return true;
     const isSameSide = message.type !== 'prepare' || message.leader === leader;
@@ -194,12 +196,14 @@ export abstract class DevicesMode implements Mode {
     if (missing.some(({ status }) => status === 'suspect')) {
       env.wakeAt(env.now() + LIVENESS_POLL_MS);
     }
+
     const isAnswerExpected = missing.some(
       winner ? this.watch.isResponsive : ({ status }) => status === 'alive',
     );
     // A healthy member that has yet to answer may hold the only copy, or the stronger fork. Without
     // this wait, a newcomer that leads would create the state again from its initial value.
     if (isAnswerExpected && !env.isDue(survey.startedAt + UNRESPONSIVE_MS)) return null;
+
     // A merge can find voters missing although this member has never lacked a host.
     const hasWaited = this.watch.isOutage || env.isDue(survey.startedAt + this.watch.outageMs);
     const isConclusive = hasWaited || forks.every((fork) => this.#isAccountedFor(fork, reported));
@@ -211,6 +215,7 @@ export abstract class DevicesMode implements Mode {
       ? !hasWaited && this.#isOutnumbered(reported, suspects)
       : suspects.length > 0 || this.#isDiscovering();
     if (mustWait) return null;
+
     const awaited = votersOf(winner?.header)
       .filter(([voter]) => !this.directory.hasDeparted(voter))
       .map(([, device]) => device);
@@ -233,9 +238,11 @@ export abstract class DevicesMode implements Mode {
       .filter((member) => member.candidate && this.watch.isResponsive(member))
       .sort((a, b) => a.startedAt - b.startedAt)
       .map(({ instance }) => instance);
+
     // A leader that wakes from a pause is no candidate for 10 s, even if it then reaches nobody
     // (E8a).
     if (this.#liveness.isUnsteady()) candidates.push(self);
+
     const first = leader && candidates.includes(leader) ? leader : candidates[0];
     const chosen = first ? this.directory.chooseCoordinator(first) : null;
     // Following needs no wait, because another device coordinates only once it has waited itself.

@@ -88,6 +88,7 @@ export class HostWatch {
       .filter((voter) => !this.#directory.isHung(voter))
       .map((voter) => ({ voter, at: this.#hearing.heardAt(voter) }))
       .sort((a, b) => b.at - a.at);
+
     const votes: string[] = [];
     for (const { voter, at } of heard) {
       votes.push(voter);

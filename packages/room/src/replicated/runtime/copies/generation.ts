@@ -38,6 +38,7 @@ export function fenced(journal: Journal, admit: () => Promise<void>): Journal {
   let isAdmitted = false;
   let hasEntry = false;
   let isCleared = false;
+
   return {
     async read() {
       const entries = await journal.read();
@@ -57,6 +58,7 @@ export function fenced(journal: Journal, admit: () => Promise<void>): Journal {
         hasEntry = true;
         isCleared = false;
       }
+
       // If the journal already has entries, write first and call `admit()` afterward. An unloading
       // page has time for only one storage operation, which must be this write (R38f).
       const entries = await journal.append(entry);

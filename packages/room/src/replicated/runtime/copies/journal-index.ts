@@ -87,9 +87,11 @@ export class CopiesIndex {
     const errors: unknown[] = [];
     const listing = await this.#update(() => []);
     const keys = [...listing.keys()].filter((key) => key !== ownKey && key !== GENERATION);
+
     const isForgotten = (key: string) => generationOf(key) < generationIn(listing);
     // This completes a forgetAll() whose page closed too early.
     if (keys.some(isForgotten)) this.discard(keys.filter(isForgotten));
+
     for (const key of keys) {
       const ageMs = this.#device.clock.wallNow() - (listing.get(key) as number);
       if (ageMs >= EXPIRY_MS && !isForgotten(key)) {
@@ -112,6 +114,7 @@ export class CopiesIndex {
         return [[GENERATION, nextGeneration(generationIn(current), clock.wallNow())]];
       }),
     );
+
     // Erase even if that fails. Full storage has room for the generation only in the second
     // attempt.
     await Promise.allSettled([awaitJournal(COPY_WAIT_MS, started, clock)]);
@@ -120,6 +123,7 @@ export class CopiesIndex {
       (key) => key !== GENERATION && generationOf(key) < generation,
     );
     await this.#erase(keys, (key) => listing.get(key) === CLEARED);
+
     await started;
     // A page that had just removed the last key may have deleted the index, and the generation with
     // it.
@@ -134,6 +138,7 @@ export class CopiesIndex {
    */
   async #erase(keys: readonly string[], isCleared = (_key: string) => false): Promise<void> {
     if (keys.length === 0) return;
+
     const deleted: string[] = [];
     const remove = async (key: string) => {
       await this.#use(key, (journal) => journal.delete());
@@ -142,9 +147,11 @@ export class CopiesIndex {
     await this.#forEach(keys, async (key) => {
       if (!isCleared(key)) await this.#use(key, clear).catch(() => remove(key));
     });
+
     const cleared = keys.filter((key) => !deleted.includes(key));
     // Opening one would wait behind its blocked deletion, so the next forgetAll() must know not to.
     const marking = this.#update(() => cleared.map((key) => [key, CLEARED]));
+
     // From here on, every journal is empty. Whatever fails stays listed, and the next sweep tries
     // again.
     const { clock } = this.#device;
@@ -188,6 +195,7 @@ export class CopiesIndex {
         await this.delete(key);
         return;
       }
+
       await journal.tidy();
       await this.reschedule(journal);
     } catch (error) {

@@ -23,14 +23,17 @@ export function sendData(view: View, outgoing: Outgoing, redelivery?: Redelivery
     if (to !== null && entry.record.id !== to) continue;
     const route = redelivery?.routeTo(entry) ?? routeTo(view, entry.instance);
     if (route.length === 0) continue;
+
     const base = entry.baseSequence;
     const sequence = (entry.sent.get(channel) ?? base) + 1;
     entry.sent.set(channel, sequence);
+
     const bytes = encode({ type: 'channel', channel, base, sequence, epoch, data });
     if (!outgoing.isDisposable) redelivery?.keep(bytes, entry, route);
     sendVia(view, bytes, entry.instance, route, 'data');
     isSent = true;
   }
+
   return isSent;
 }
 
@@ -44,19 +47,23 @@ export function handleData(
   const { channel, base, sequence, epoch, data } = message;
   const last = received.get(channel) ?? base;
   if (sequence <= last) return;
+
   if (!received.has(channel) && received.size >= MAX_CHANNELS) {
     violation(view, link.peer, 'M11', `more than ${MAX_CHANNELS} channels`);
     return;
   }
+
   received.set(channel, sequence);
   const missed = sequence - last - 1;
   if (missed > 0) emit(view, { type: 'gap', channel, from, missed });
+
   const newerLeader = epoch > 0 && epoch < epochOf(view) && leaderRecord(view);
   const isRelayed = isIndirect(link);
   if (!newerLeader) {
     emit(view, { type: 'message', channel, from, data, epoch, isRelayed });
     return;
   }
+
   // Inform the stale sender of the current leader (X1).
   post(view, sender.instance, asMessage(newerLeader));
   emit(view, { type: 'stale', channel, from, epoch });

@@ -24,6 +24,7 @@ export function refuse(
   const { code } = refusal;
   const isFirst = count(view, ({ refused }) => refused?.code === code) === 0;
   if (isFirst) emit(view, { type: 'fault', code, message });
+
   link.refused = { ...refusal, since: link.refused?.since ?? view.now };
   // Keep exchanging hellos to learn whether the other side has elected a leader.
   link.known = false;

@@ -39,10 +39,12 @@ export function losesWithoutLeader(view: View, claim: MemberRecord): boolean {
   if (!view.claim || claim.status !== 'alive') return false;
   // The former leader has already conceded: it forwarded the winning claim when it stepped down.
   if (view.succession.epoch === epochOf(view) && view.now < view.succession.until) return true;
+
   const splitAt = alliedUntil(view, claim.instance);
   // The claimant was never an ally. On a tie, such as a frozen host and a newcomer that led alone,
   // conceding could discard the host's values.
   if (splitAt === -Infinity) return claim.sideSize > sideSizeOf(view);
+
   // If the leader and the claimant were lost at about the same time, this node was merely cut off
   // during a failover. It has no history of its own to give up, so it must not report `merged`.
   const wasLedSinceSplit = alliedUntil(view, view.claim.instance) > splitAt + 2 * view.intervalMs;

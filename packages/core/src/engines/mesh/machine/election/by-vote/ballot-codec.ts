@@ -158,6 +158,7 @@ function inOrder<T>(field: Field<readonly T[]>, idOf: (value: T) => string): Fie
         return before === undefined || compareText(idOf(before), idOf(value)) < 0;
       });
       if (!isSorted) throw new CodecError('the voter list is unsorted or has duplicates');
+
       return values;
     },
   };

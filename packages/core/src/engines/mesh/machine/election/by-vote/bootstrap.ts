@@ -51,6 +51,7 @@ export class Bootstrap {
     const { voterState } = durable;
     // Do not reply during a write: a crash could still lose the config. The sender retries.
     if (!voterState || voterState.isStoring) return;
+
     if (message.wantsAnswer) messages.send(from, this.#message(voterState, false));
     const { id } = message.voter;
     if (!settings.voters.includes(id)) return;
@@ -59,6 +60,7 @@ export class Bootstrap {
     } else if (voterState.record.config === null && !this.#agrees(message)) {
       return;
     }
+
     this.#lastMessages.set(id, [message, from]);
   }
 
@@ -79,6 +81,7 @@ export class Bootstrap {
     const { durable, settings, view, messages } = this.#parts;
     const { voterState, role } = durable;
     if (role !== 'founding' || !voterState || voterState.isStoring || !view.isSettled) return;
+
     const { config } = voterState.record;
     const ids = config?.voters.map(({ id }) => id) ?? settings.voters;
     const voters = ids.map((id) => this.#voterOf(id, voterState));
@@ -90,6 +93,7 @@ export class Bootstrap {
       else if (ids[0] === voterState.self.id) this.#writeInitialConfig(voters);
       return;
     }
+
     if (now >= this.#sentAt + RETRY_MS) {
       this.#sentAt = now;
       const missing = ids.filter((_, index) => voters[index] === null);

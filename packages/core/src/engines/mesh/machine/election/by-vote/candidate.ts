@@ -82,6 +82,7 @@ export class CandidateRole {
       this.#requestVotes(false);
       return;
     }
+
     if (tally === 'lost' || now >= campaign.until) {
       this.#campaign = null;
       durable.stepDown();
@@ -89,6 +90,7 @@ export class CandidateRole {
       wake(view);
       return;
     }
+
     for (const { id } of campaign.due(now)) messages.sendTo(id, request);
     wake(view, campaign.poll());
   }
@@ -99,6 +101,7 @@ export class CandidateRole {
     if (!isPreVote) durable.step((voterState) => startCampaign(voterState, epochSeen));
     const { voterState } = durable;
     if (!voterState?.record.config) return;
+
     const { group, config, epoch: reached } = voterState.record;
     const epoch = isPreVote ? Math.max(reached, epochSeen) + 1 : reached;
     const about = { group, isPreVote, epoch, candidate: voterState.self, config, permit };

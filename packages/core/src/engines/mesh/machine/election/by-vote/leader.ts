@@ -106,6 +106,7 @@ export class LeaderRole {
       acks,
       reconfigure: (lists) => this.#reconfigure(lists),
     });
+
     const endsAt = now + settings.stickyMs;
     this.#term = { acks, changes, isAnnounced: false, heartbeatAt: now, endsAt };
     // A transfer still pending from an earlier term has evidently failed.
@@ -158,21 +159,26 @@ export class LeaderRole {
       this.#parts.endTerm('lease-expired');
       this.#parts.asFollower.open();
     }
+
     const { voterState, config } = durable;
     const term = this.#term;
     if (!term || !voterState || !config) return;
+
     // Without the pause, the heartbeats might have been acknowledged in time.
     const hasPaused = view.stall.gapMs > settings.leaseMs / 2;
     const isEnding = now + settings.heartbeatMs >= term.endsAt;
     if (hasPaused && isEnding && Number.isFinite(this.acknowledgedAt)) this.invalidateLease();
+
     if (now >= term.heartbeatAt && !voterState.isStoring) {
       this.#sendHeartbeat(voterState, config, term);
     }
     if (!term.isAnnounced && this.#leaseUntil > now) this.#announce(voterState, term);
+
     if (now >= term.endsAt) {
       this.#parts.endTerm('quorum-lost');
       return;
     }
+
     if (term.isAnnounced) term.changes.poll(voterState, config, offer.to !== null);
     this.#handOverIfUnfit(term);
     if (!voterState.isStoring) wake(view, term.heartbeatAt);
@@ -190,9 +196,11 @@ export class LeaderRole {
     const { now } = view;
     const { epoch, group } = record;
     term.heartbeatAt = now + settings.heartbeatMs;
+
     const round = term.acks.send(now);
     const written = { configEpoch: config.epoch, configVersion: config.version };
     this.#recordAck({ voter: self, round, ...written, evidence: '' }, term);
+
     for (const id of this.#recipients(term)) {
       const news = term.acks.holds(id, config) ? null : config;
       messages.sendTo(id, { type: 'heartbeat', group, epoch, leader: self, round, config: news });

@@ -47,8 +47,10 @@ export class OutageReporter {
       this.postpone();
       return;
     }
+
     if (!hasLeader && view.now < this.#checkAt) return;
     this.postpone();
+
     const message = hasLeader ? '' : this.#explain();
     if (message && message !== this.#reported) {
       emit(view, { type: 'fault', code: 'no-leader', message });
@@ -60,10 +62,12 @@ export class OutageReporter {
     const { durable, settings } = this.#parts;
     const { config, voterState } = durable;
     if (voterState) this.observe(voterState.self);
+
     const ids = config?.voters.map(({ id }) => id) ?? settings.voters;
     const need = this.#isBootstrapped
       ? `an election needs ${majorityOf(ids.length)} of the voters`
       : 'a new cluster needs all of its voters online together';
+
     const causes = PROBLEMS.flatMap((problem) => {
       const affected = ids.filter((id) => this.#problemOf(id) === problem);
       return affected.length > 0

@@ -53,10 +53,12 @@ export class VoterMessages {
     if (id !== sender.id || instance !== sender.instance) {
       return `names ${id} (${instance}) but was sent by ${sender.id} (${sender.instance})`;
     }
+
     const highest = Math.max(epoch, reached, config?.epoch ?? 0);
     if (highest > 0 && !isPlausible(this.#view, highest)) {
       return `has the implausible epoch ${highest}`;
     }
+
     const isApart = message.type !== 'introduce' && group !== '' && message.group !== group;
     return isApart ? 'is from a separately bootstrapped voter group' : null;
   }
