@@ -10,7 +10,7 @@ import { SETTLE_MS } from './quiet/times.mjs';
 import { checkoutsToCompare } from './stalls/checkout.mjs';
 import { row, spread, table } from './statistics.mjs';
 
-const FULL = { deploys: 3, outageMs: 8000, sizes: [300, 600, 1500], settleMs: SETTLE_MS };
+const FULL = { deploys: 3, outageMs: 8000, sizes: [150, 300, 600, 1500], settleMs: SETTLE_MS };
 const SMALL = { deploys: 1, sizes: [60] };
 const SMOKE = { deploys: 1, outageMs: 0, sizes: [3], settleMs: 0 };
 
