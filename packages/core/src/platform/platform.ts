@@ -3,8 +3,8 @@ import type { Journal } from '../base/journal.ts';
 import type { Lifecycle } from '../base/link.ts';
 
 /**
- * The runtime APIs that the mesh engine depends on. Browsers and Node.js use `systemPlatform()`, and
- * the simulator provides its own.
+ * The runtime APIs that the mesh engine depends on. Browsers and Node.js use `systemPlatform()`,
+ * and the simulator provides its own.
  */
 export interface Platform extends Clock {
   /** Monotonic milliseconds that keep advancing during system sleep. */

@@ -95,7 +95,9 @@ export class SimPlatform implements Platform {
     for (const listener of [...this.#listeners]) listener(kind);
   }
 
-  /** Runs an external event. It is queued if the process is paused, and dropped if it has stopped. */
+  /**
+   * Runs an external event. It is queued if the process is paused, and dropped if it has stopped.
+   */
   arrive(callback: () => void): void {
     if (this.#condition === 'running') {
       this.#ran();

@@ -30,8 +30,8 @@ export interface SimulateOptions extends SimSettings {
 /**
  * Creates a deterministic simulation of a cluster in virtual time.
  *
- * The production runtime, state machine and codec run in simulated processes and a simulated network.
- * Invariants are checked after every event.
+ * The production runtime, state machine and codec run in simulated processes and a simulated
+ * network. Invariants are checked after every event.
  *
  * @param options - The seed, the nodes, and the options they share.
  * @returns A simulation that is idle until you call `run()` or `runUntil()`.
