@@ -131,8 +131,8 @@ class IndexedDbJournal implements Journal {
     try {
       await untilCommitted(transaction);
     } catch (error) {
-      // If the recount fails too, the refused write is still the error to report.
       if (Object(error).name === 'QuotaExceededError') {
+        // If the recount fails too, the refused write is still the error to report.
         await recountUsage(database).catch(() => undefined);
       }
       throw error;
