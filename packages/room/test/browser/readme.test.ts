@@ -90,6 +90,22 @@ async function importFromApp(page: Page, code: string): Promise<void> {
   await page.addScriptTag({ content: `import '${url}'; app.hasStarted = true;`, type: 'module' });
 }
 
+test("the introduction's clock runs in one tab, and then in the next", async () => {
+  const browser = await launch();
+  const content = await bundle(readSnippet('docs/guide/introduction.md', 'leadership.lead('));
+  const [first, second] = [await browser.open(), await browser.open()];
+
+  await importFromApp(first, content);
+  await expect.poll(() => first.textContent('body'), EVENTUALLY).toContain('Leader at');
+  await importFromApp(second, content);
+  await second.waitForFunction('app.hasStarted');
+  expect(await second.textContent('body')).not.toContain('Leader at');
+
+  await first.close();
+  await expect.poll(() => second.textContent('body'), EVENTUALLY).toContain('Leader at');
+  expect(browser.pageErrors).toEqual([]);
+});
+
 test("an app that imports the README's job starts even if joining fails, which is logged", async () => {
   const page = await (await launch()).open();
   await page.evaluate('void (console.error = (error) => app.work.push(error.message))');
