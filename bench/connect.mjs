@@ -5,10 +5,10 @@
 // including signaling.
 import { randomUUID } from 'node:crypto';
 import { chromium } from 'playwright-core';
-import { chromium as chromiumProgram } from '../scripts/browsers.mjs';
-import { Network, NO_MDNS, SERVER_ADDRESS } from '../scripts/network.mjs';
-import { canCreateNamespaces, iproute2, python } from '../scripts/network-programs.mjs';
-import { provide } from '../scripts/program.mjs';
+import { chromium as chromiumProgram } from '../test-support/browsers/programs.mjs';
+import { Network, NO_MDNS, SERVER_ADDRESS } from '../test-support/network/network.mjs';
+import { canCreateNamespaces, iproute2, python } from '../test-support/network/programs.mjs';
+import { provide } from '../test-support/programs/program.mjs';
 import { createServers } from './connect/servers.mjs';
 import { median, quantile, row, spread, table } from './statistics.mjs';
 

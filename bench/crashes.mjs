@@ -1,7 +1,7 @@
 import { chromium } from 'playwright-core';
-import { chromium as chromiumProgram } from '../scripts/browsers.mjs';
-import { headlessOptions } from '../scripts/chromium-options.mjs';
-import { provide } from '../scripts/program.mjs';
+import { headlessOptions } from '../test-support/browsers/chromium-options.mjs';
+import { chromium as chromiumProgram } from '../test-support/browsers/programs.mjs';
+import { provide } from '../test-support/programs/program.mjs';
 import { startSite } from './demo-site.mjs';
 import { crashPage, Tabs } from './mesh-tabs.mjs';
 import { quantile, row, spread, table } from './statistics.mjs';

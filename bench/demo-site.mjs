@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { command } from '../scripts/command.mjs';
-import { root, tool } from '../scripts/workspace.mjs';
+import { command } from '../test-support/programs/command.mjs';
+import { root, tool } from '../test-support/programs/workspace.mjs';
 
 const BUILD_LIMIT_MS = 120_000;
 

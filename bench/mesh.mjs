@@ -1,9 +1,9 @@
 // Crashes are detected faster over WebRTC because the signaling server reports the lost connection.
 // Members that use only `websocket()` get no such hint.
 import { chromium } from 'playwright-core';
-import { chromium as chromiumProgram } from '../scripts/browsers.mjs';
-import { chromiumOptions } from '../scripts/chromium-options.mjs';
-import { provide } from '../scripts/program.mjs';
+import { chromiumOptions } from '../test-support/browsers/chromium-options.mjs';
+import { chromium as chromiumProgram } from '../test-support/browsers/programs.mjs';
+import { provide } from '../test-support/programs/program.mjs';
 import { startSite } from './demo-site.mjs';
 import { closePage, crashPage, Tabs } from './mesh-tabs.mjs';
 import { startSocketSite } from './socket-site.mjs';

@@ -4,10 +4,15 @@
 // while the others buy four seats a second. A device that has moved is back once it sees a purchase
 // made after the move. Every measurement uses a new room.
 import { setTimeout } from 'node:timers/promises';
-import { chromium } from '../scripts/browsers.mjs';
-import { canCreateNamespaces, coturn, iproute2, nftables } from '../scripts/network-programs.mjs';
-import { provide } from '../scripts/program.mjs';
+import { chromium } from '../test-support/browsers/programs.mjs';
 import { Deployment } from '../test-support/deployment/deployment.mjs';
+import {
+  canCreateNamespaces,
+  coturn,
+  iproute2,
+  nftables,
+} from '../test-support/network/programs.mjs';
+import { provide } from '../test-support/programs/program.mjs';
 import { row, spread, table } from './statistics.mjs';
 
 /** Gives a new room time to make its guests voters. */

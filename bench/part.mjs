@@ -1,5 +1,5 @@
 // Runs one benchmark for run.mjs in a separate process, so each starts with a clean heap.
-import { exitOnSignal } from '../scripts/command.mjs';
+import { exitOnSignal } from '../test-support/programs/command.mjs';
 
 const [part, options] = process.argv.slice(2);
 exitOnSignal();

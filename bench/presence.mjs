@@ -6,8 +6,8 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createSecret } from '@doyen/webrtc';
-import { chromium } from '../scripts/browsers.mjs';
-import { provide } from '../scripts/program.mjs';
+import { chromium } from '../test-support/browsers/programs.mjs';
+import { provide } from '../test-support/programs/program.mjs';
 import { moveCursor } from './crowd/cursor.mjs';
 import { launchWithoutMdns, startServers } from './crowd.mjs';
 import { startEdge } from './server/edge.mjs';

@@ -6,8 +6,8 @@
 // they arrive, not polled. Each sample has new processes. The contenders mostly wait, so they take
 // each sample at the same time.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { provide } from '../scripts/program.mjs';
 import { etcd, etcdctl } from '../test-support/brokers/etcd.mjs';
+import { provide } from '../test-support/programs/program.mjs';
 import { Cluster } from './replicas/cluster.mjs';
 import { startDoyen, startEtcd, startEtcdLock } from './replicas/contenders.mjs';
 import { spread, table } from './statistics.mjs';

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import os from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { command, exitOnSignal } from '../scripts/command.mjs';
-import { install, root, tool } from '../scripts/workspace.mjs';
+import { command, exitOnSignal } from '../test-support/programs/command.mjs';
+import { install, root, tool } from '../test-support/programs/workspace.mjs';
 
 const PARTS = [
   'sizes',

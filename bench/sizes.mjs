@@ -2,7 +2,7 @@ import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 import { APPS, bundleSize } from '../scripts/bundle-size.mjs';
-import { root } from '../scripts/workspace.mjs';
+import { root } from '../test-support/programs/workspace.mjs';
 import { table } from './statistics.mjs';
 
 const LARGEST_COUNT = 20;

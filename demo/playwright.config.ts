@@ -1,5 +1,5 @@
 import { defineConfig } from '@playwright/test';
-import { headlessOptions } from '../scripts/chromium-options.mjs';
+import { headlessOptions } from '../test-support/browsers/chromium-options.mjs';
 
 export default defineConfig({
   testDir: 'e2e',

@@ -3,7 +3,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { CompilerState, Extractor, ExtractorConfig } from '@microsoft/api-extractor';
-import { root } from './workspace.mjs';
+import { root } from '../test-support/programs/workspace.mjs';
 
 const isUpdate = process.argv.includes('--update');
 const folders = readdirSync(path.join(root, 'packages'), { withFileTypes: true })

@@ -3,8 +3,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { build } from 'esbuild';
+import { root } from '../test-support/programs/workspace.mjs';
 import { bundledLicenses } from './licenses.mjs';
-import { root } from './workspace.mjs';
 
 /** The export of shims.ts that replaces each module. */
 const SHIMS = {

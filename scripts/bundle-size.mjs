@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { build } from 'vite';
-import { root } from './workspace.mjs';
+import { root } from '../test-support/programs/workspace.mjs';
 
 export const RECORD_FILE = path.join(root, 'bench/sizes.json');
 

@@ -11,7 +11,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import ts from 'typescript-6';
 import { SAMPLES, samplePaths } from '../docs/tools/embed.mjs';
-import { root, tool } from './workspace.mjs';
+import { root, tool } from '../test-support/programs/workspace.mjs';
 
 /** Snippets exist only in memory, at a path from which the site's dependencies resolve. */
 const FOLDER = path.join(root, 'docs').replaceAll('\\', '/');

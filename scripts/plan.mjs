@@ -1,10 +1,10 @@
 // Turns the arguments of `npm test` into suites. Loads before dependencies are installed.
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
-import { canCreateNamespaces } from './network-programs.mjs';
+import { canCreateNamespaces } from '../test-support/network/programs.mjs';
+import { findMissing } from '../test-support/programs/program.mjs';
+import { root } from '../test-support/programs/workspace.mjs';
 import { PACKAGE_SECONDS } from './package-seconds.mjs';
-import { findMissing } from './program.mjs';
-import { root } from './workspace.mjs';
 
 /** @typedef {import('./suites.mjs').Suite} Suite */
 

@@ -1,9 +1,9 @@
 // `npm run screenshot` captures the demo's first page just after a failover, for the README.
 import path from 'node:path';
 import { chromium } from 'playwright-core';
-import { headlessOptions } from './chromium-options.mjs';
-import { command } from './command.mjs';
-import { root, tool } from './workspace.mjs';
+import { headlessOptions } from '../test-support/browsers/chromium-options.mjs';
+import { command } from '../test-support/programs/command.mjs';
+import { root, tool } from '../test-support/programs/workspace.mjs';
 
 const OUTPUT = 'docs/public/demo.png';
 const TIMEOUT_MS = 180_000;

@@ -1,8 +1,8 @@
 // `npm run setup:debian [-- PACKAGE... SUITE...]` installs the browsers and servers that those
 // tests need, or all of them. Run it as root.
 import { execFileSync } from 'node:child_process';
+import { findMissing } from '../test-support/programs/program.mjs';
 import { programsOf, select } from './plan.mjs';
-import { findMissing } from './program.mjs';
 import { SUITES } from './suites.mjs';
 
 // .ci/run passes on its arguments, which can include the `--all` of `npm test`.

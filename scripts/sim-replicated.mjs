@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
-import { root } from './workspace.mjs';
+import { root } from '../test-support/programs/workspace.mjs';
 
 const directory = path.join(root, 'packages/room/test/replicated/schedules');
 const outfile = path.join(root, `.cache/sim-replicated-${process.pid}.mjs`);

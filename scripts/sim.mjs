@@ -2,7 +2,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { install, root } from './workspace.mjs';
+import { install, root } from '../test-support/programs/workspace.mjs';
 
 const USAGE = `Runs a cluster with random faults in virtual time, and prints what happened:
 

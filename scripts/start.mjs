@@ -2,8 +2,8 @@
 // sources and reloads on changes.
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { command } from './command.mjs';
-import { install, nodeProblem, root, tool } from './workspace.mjs';
+import { command } from '../test-support/programs/command.mjs';
+import { install, nodeProblem, root, tool } from '../test-support/programs/workspace.mjs';
 
 const PORT = 5173;
 const BUILD_LIMIT_MS = 180_000;

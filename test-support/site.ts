@@ -14,7 +14,7 @@ import {
   createSignalingServer,
   type SignalingServer,
 } from '../packages/signaling/src/node/server.ts';
-import type { Network } from '../scripts/network.mjs';
+import type { Network } from './network/network.mjs';
 
 export interface AppOptions {
   /** Overrides esbuild options. Each entry point `name.ts` is served as `/name.js`. */

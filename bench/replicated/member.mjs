@@ -4,7 +4,7 @@ import { join, quorum } from '@doyen/core';
 import { memoryStore } from '@doyen/core/store';
 import { websocket } from '@doyen/core/websocket';
 import { WebSocket, WebSocketServer } from 'ws';
-import { heapBytes } from '../heap.mjs';
+import { heapBytes } from '../../test-support/heap.mjs';
 import { until } from '../until.mjs';
 import { CONTENDERS, SHAPES } from './contenders.mjs';
 

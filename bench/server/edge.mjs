@@ -4,7 +4,7 @@ import net from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { startWorkerd } from '../../scripts/workerd.mjs';
+import { startWorkerd } from '../../test-support/programs/workerd.mjs';
 
 /** Runs worker.mjs on workerd, behind a proxy that adds `rttMs` to every round trip. */
 export async function startEdge(rttMs) {

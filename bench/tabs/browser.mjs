@@ -1,7 +1,7 @@
 import puppeteer from 'puppeteer-core';
-import { chromium } from '../../scripts/browsers.mjs';
-import { chromiumOptions } from '../../scripts/chromium-options.mjs';
-import { provide } from '../../scripts/program.mjs';
+import { chromiumOptions } from '../../test-support/browsers/chromium-options.mjs';
+import { chromium } from '../../test-support/browsers/programs.mjs';
+import { provide } from '../../test-support/programs/program.mjs';
 import { until } from '../until.mjs';
 
 /** These Puppeteer defaults would disable the background throttling that real users have. */

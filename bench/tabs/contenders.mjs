@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { root } from '../../scripts/workspace.mjs';
+import { root } from '../../test-support/programs/workspace.mjs';
 
 /** The libraries under test, keyed by the page's `contender` parameter. */
 export const CONTENDERS = {

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { docs, setupWSConnection } from '@y/websocket-server/utils';
 import { build } from 'esbuild';
 import { WebSocketServer } from 'ws';
-import { root } from '../../scripts/workspace.mjs';
+import { root } from '../../test-support/programs/workspace.mjs';
 
 const PAGES = [
   'election',

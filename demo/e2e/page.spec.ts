@@ -1,6 +1,6 @@
 import { networkInterfaces } from 'node:os';
 import { chromium } from '@playwright/test';
-import { chromiumOptions } from '../../scripts/chromium-options.mjs';
+import { chromiumOptions } from '../../test-support/browsers/chromium-options.mjs';
 import { startDemo } from '../server.mjs';
 import { expectAccessible } from './accessibility.ts';
 import { agree, expect, split, test } from './tabs.ts';

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { transform } from 'automd';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
-import { root } from '../../scripts/workspace.mjs';
+import { root } from '../../test-support/programs/workspace.mjs';
 import { generators } from '../tools/embed.mjs';
 import { ENTRY_POINTS } from '../tools/entry-points.mjs';
 import { errorIndex } from '../tools/error-index.mjs';

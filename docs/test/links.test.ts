@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { command } from '../../scripts/command.mjs';
-import { root } from '../../scripts/workspace.mjs';
+import { command } from '../../test-support/programs/command.mjs';
+import { root } from '../../test-support/programs/workspace.mjs';
 
 const FILES = {
   '.vitepress/config.ts': `import site from '../../../.vitepress/config.ts';

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { command } from '../../scripts/command.mjs';
-import { root } from '../../scripts/workspace.mjs';
+import { command } from '../../test-support/programs/command.mjs';
+import { root } from '../../test-support/programs/workspace.mjs';
 
 const block = (...lines: string[]) => ['```ts', ...lines, '```', ''].join('\n');
 

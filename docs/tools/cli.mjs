@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { build, createServer } from 'vitepress';
-import { root } from '../../scripts/workspace.mjs';
+import { root } from '../../test-support/programs/workspace.mjs';
 import { generateReference } from './reference.mjs';
 
 /** Generates the reference, then builds or serves the site. See scripts/docs.mjs. */

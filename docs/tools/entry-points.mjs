@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { root } from '../../scripts/workspace.mjs';
+import { root } from '../../test-support/programs/workspace.mjs';
 
 /** The import specifier and source file of every public entry point, from the `exports` maps. */
 export const ENTRY_POINTS = readdirSync(path.join(root, 'packages'))

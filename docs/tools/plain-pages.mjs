@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { createMarkdownRenderer, resolveConfig } from 'vitepress';
-import { root } from '../../scripts/workspace.mjs';
+import { root } from '../../test-support/programs/workspace.mjs';
 import { BASE } from './preview.mjs';
 
 const docs = path.join(root, 'docs');

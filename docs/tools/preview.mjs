@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { preview } from 'vite';
-import { root } from '../../scripts/workspace.mjs';
+import { root } from '../../test-support/programs/workspace.mjs';
 
 /** The base path of the copy that the demo serves and the browser tests visit. */
 export const BASE = '/docs/';

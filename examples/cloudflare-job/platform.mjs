@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { startWorkerd } from '../../scripts/workerd.mjs';
+import { startWorkerd } from '../../test-support/programs/workerd.mjs';
 
 /**
  * Runs the Worker locally in workerd, with the bindings from `wrangler.jsonc`.

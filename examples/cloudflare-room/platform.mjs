@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { startWorkerd } from '../../scripts/workerd.mjs';
+import { startWorkerd } from '../../test-support/programs/workerd.mjs';
 
 /**
  * Runs the Worker locally in workerd, with the bindings and static files from `wrangler.jsonc`.

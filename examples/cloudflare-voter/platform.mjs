@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { startWorkerd } from '../../scripts/workerd.mjs';
+import { startWorkerd } from '../../test-support/programs/workerd.mjs';
 
 /**
  * Runs the worker locally in workerd, with the bindings from `wrangler.jsonc`.

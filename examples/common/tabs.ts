@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
 import { expect, vi } from 'vitest';
-import { headlessOptions } from '../../scripts/chromium-options.mjs';
+import { headlessOptions } from '../../test-support/browsers/chromium-options.mjs';
 
 export const FAULTS = ['closes', 'crashes', 'hangs'] as const;
 /** Options for `expect.poll()` that allow for a failover on a busy machine. */

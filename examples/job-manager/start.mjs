@@ -1,7 +1,7 @@
 // `npm run example`: installs, builds, and runs this example through a network partition.
 import { parseArgs } from 'node:util';
-import { command } from '../../scripts/command.mjs';
-import { install, nodeProblem, root, tool } from '../../scripts/workspace.mjs';
+import { command } from '../../test-support/programs/command.mjs';
+import { install, nodeProblem, root, tool } from '../../test-support/programs/workspace.mjs';
 
 const USAGE = `Usage: npm run example [-- OPTIONS]
 

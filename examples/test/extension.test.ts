@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { chromium, type Page } from 'playwright-core';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
-import { chromiumOptions } from '../../scripts/chromium-options.mjs';
+import { chromiumOptions } from '../../test-support/browsers/chromium-options.mjs';
 import { Site } from '../../test-support/site.ts';
 import { readSnippet } from '../../test-support/snippet.mjs';
 import { PATIENTLY } from '../common/tabs.ts';

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { chromium } from 'playwright-core';
 import { afterAll, describe, expect, it } from 'vitest';
-import { headlessOptions } from '../../scripts/chromium-options.mjs';
+import { headlessOptions } from '../../test-support/browsers/chromium-options.mjs';
 import { FAULTS, PATIENTLY } from '../common/tabs.ts';
 import { startFeed } from './feed-run.ts';
 

@@ -2,7 +2,7 @@
 import { chromium } from 'playwright-core';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { WebSocketServer } from 'ws';
-import { headlessOptions } from '../../scripts/chromium-options.mjs';
+import { headlessOptions } from '../../test-support/browsers/chromium-options.mjs';
 import { readSnippet } from '../../test-support/snippet.mjs';
 import { PATIENTLY, Tabs } from '../common/tabs.ts';
 import { Deployment } from './deployment.ts';

@@ -2,7 +2,7 @@
 // concurrently, because each waits for a real timeout.
 import { chromium } from 'playwright-core';
 import { afterAll, it } from 'vitest';
-import { headlessOptions } from '../../scripts/chromium-options.mjs';
+import { headlessOptions } from '../../test-support/browsers/chromium-options.mjs';
 import { readSnippet } from '../../test-support/snippet.mjs';
 import { PATIENTLY } from '../common/tabs.ts';
 import { LoginServer } from '../token-refresh/server.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { chromium } from 'playwright-core';
-import { headlessOptions } from '../chromium-options.mjs';
+import { headlessOptions } from '../../test-support/browsers/chromium-options.mjs';
 import { Sandbox } from './sandbox.mjs';
 
 /** Follows the guide's Markdown in an empty project, using the section for `bundler`. */

@@ -1,7 +1,7 @@
 // `npm run pack` builds the packages and writes their tarballs to release/.
 import { readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { pnpm, root } from '../workspace.mjs';
+import { pnpm, root } from '../../test-support/programs/workspace.mjs';
 import { LIMIT_MS, packagesOf, rebuild, succeed } from './packages.mjs';
 
 const destination = path.join(root, 'release');

@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { chromium } from '../browsers.mjs';
-import { exitOnSignal } from '../command.mjs';
-import { findMissing } from '../program.mjs';
-import { install, root } from '../workspace.mjs';
+import { chromium } from '../../test-support/browsers/programs.mjs';
+import { exitOnSignal } from '../../test-support/programs/command.mjs';
+import { findMissing } from '../../test-support/programs/program.mjs';
+import { install, root } from '../../test-support/programs/workspace.mjs';
 import { folders } from './packages.mjs';
 import { startRegistry } from './registry.mjs';
 import { Sandbox } from './sandbox.mjs';

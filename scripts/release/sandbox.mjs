@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { command } from '../command.mjs';
+import { command } from '../../test-support/programs/command.mjs';
 import { LIMIT_MS, succeed } from './packages.mjs';
 
 /**

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { command } from '../command.mjs';
+import { command } from '../../test-support/programs/command.mjs';
 import { root } from './source.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'doyen-ci-'));

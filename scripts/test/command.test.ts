@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { command } from '../command.mjs';
+import { command } from '../../test-support/programs/command.mjs';
 import { connection } from './connection.ts';
 
 const LIMIT_MS = 20_000;

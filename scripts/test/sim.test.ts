@@ -4,8 +4,8 @@ import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { playScenario } from '../../test-support/fault-schedules/scenario.ts';
 import { runSchedule } from '../../test-support/fault-schedules/schedule-run.ts';
-import { command } from '../command.mjs';
-import { root } from '../workspace.mjs';
+import { command } from '../../test-support/programs/command.mjs';
+import { root } from '../../test-support/programs/workspace.mjs';
 
 // Allowing no time to converge forces a failure.
 

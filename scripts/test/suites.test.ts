@@ -1,11 +1,11 @@
 import path from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { command } from '../command.mjs';
+import { command } from '../../test-support/programs/command.mjs';
+import { Program } from '../../test-support/programs/program.mjs';
+import { tool } from '../../test-support/programs/workspace.mjs';
 import { PACKAGES, plan, select } from '../plan.mjs';
-import { Program } from '../program.mjs';
 import { estimateSeconds, limitMs, schedule } from '../schedule.mjs';
 import { PROJECTS, SUITES } from '../suites.mjs';
-import { tool } from '../workspace.mjs';
 import { files, root } from './source.ts';
 
 /** Every test file and its suite, according to Vitest. */

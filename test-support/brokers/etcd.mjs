@@ -1,4 +1,4 @@
-import { Program } from '../../scripts/program.mjs';
+import { Program } from '../programs/program.mjs';
 
 export const etcd = new Program({
   name: 'etcd',

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { Program } from '../../scripts/program.mjs';
+import { Program } from '../programs/program.mjs';
 
 /** Debian keeps each version's programs out of PATH. */
 const VERSIONS = '/usr/lib/postgresql';

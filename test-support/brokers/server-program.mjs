@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { Program } from '../../scripts/program.mjs';
+import { Program } from '../programs/program.mjs';
 
 /** Startup usually takes about 30 ms, but much longer on a busy machine. */
 const START_LIMIT_MS = 20_000;

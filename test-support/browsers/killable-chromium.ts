@@ -1,5 +1,5 @@
 import { type Browser, chromium } from 'playwright-core';
-import { chromiumOptions } from '../../scripts/chromium-options.mjs';
+import { chromiumOptions } from './chromium-options.mjs';
 import { ProcessGroup } from './process-group.ts';
 
 /** A browser with a profile on disk, whose process can be killed. */

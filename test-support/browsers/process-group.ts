@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { superviseGroup } from '../../scripts/command.mjs';
+import { superviseGroup } from '../programs/command.mjs';
 import type { Killable } from './browser.ts';
 
 /** A process and all of its descendants. */

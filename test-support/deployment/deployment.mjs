@@ -6,8 +6,8 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { chromiumOptions, PUBLIC_STUN_HOST } from '../../scripts/chromium-options.mjs';
-import { addressOf, Network, SERVER_ADDRESS } from '../../scripts/network.mjs';
+import { chromiumOptions, PUBLIC_STUN_HOST } from '../browsers/chromium-options.mjs';
+import { addressOf, Network, SERVER_ADDRESS } from '../network/network.mjs';
 import { readSnippet } from '../snippet.mjs';
 import { Device } from './device.mjs';
 
@@ -74,7 +74,7 @@ export class Deployment {
   /**
    * Opens the site in a new browser, behind a NAT of its own.
    *
-   * @param {import('../../scripts/network.mjs').Nat} nat
+   * @param {import('../network/network.mjs').Nat} nat
    */
   addDevice(nat = 'home') {
     this.network.addHostBehindNat(++this.#lastHost, nat);

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect } from 'vitest';
-import { heapBytes } from '../../bench/heap.mjs';
 import { BATCH, SCHEDULES } from '../fault-schedules/schedule-count.ts';
+import { heapBytes } from '../heap.mjs';
 import { Attacker, type Target } from './attacker.ts';
 import { Dice } from './dice.ts';
 

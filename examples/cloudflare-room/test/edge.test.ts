@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { chromium, type Page } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
-import { headlessOptions } from '../../../scripts/chromium-options.mjs';
+import { headlessOptions } from '../../../test-support/browsers/chromium-options.mjs';
 import { PATIENTLY } from '../../common/tabs.ts';
 import { startPlatform } from '../platform.mjs';
 

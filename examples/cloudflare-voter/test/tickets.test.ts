@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { createSecret } from '@doyen/core/websocket';
 import { chromium, type Page } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
-import { headlessOptions } from '../../../scripts/chromium-options.mjs';
+import { headlessOptions } from '../../../test-support/browsers/chromium-options.mjs';
 import { openSite } from '../../../test-support/site.ts';
 import { PATIENTLY } from '../../common/tabs.ts';
 import { startPlatform } from '../platform.mjs';

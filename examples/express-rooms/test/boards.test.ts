@@ -6,9 +6,9 @@ import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { type Browser, chromium, type Page, type WebSocketRoute } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFailed, onTestFinished } from 'vitest';
-import { headlessOptions } from '../../../scripts/chromium-options.mjs';
-import { root } from '../../../scripts/workspace.mjs';
 import { startPostgres } from '../../../test-support/brokers/postgres.mjs';
+import { headlessOptions } from '../../../test-support/browsers/chromium-options.mjs';
+import { root } from '../../../test-support/programs/workspace.mjs';
 import { PATIENTLY } from '../../common/tabs.ts';
 import { forgePresence, MALFORMED_PRESENCES, roomOf } from '../../react-flow/test/modified-page.ts';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { command } from '../../../scripts/command.mjs';
+import { command } from '../../../test-support/programs/command.mjs';
 
 const start = fileURLToPath(new URL('../start.mjs', import.meta.url));
 

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
-import { startWorkerd } from '../../../scripts/workerd.mjs';
 import { launchHeadless } from '../../../test-support/browsers/chromium-fixture.ts';
+import { startWorkerd } from '../../../test-support/programs/workerd.mjs';
 import { openSite } from '../../../test-support/site.ts';
 import { PATIENTLY } from '../../common/tabs.ts';
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { headlessOptions } from '../../../scripts/chromium-options.mjs';
+import { headlessOptions } from '../../../test-support/browsers/chromium-options.mjs';
 import { PATIENTLY } from '../../common/tabs.ts';
 import type { Customer } from './page.ts';
 import { installNetworkSwitch, Room } from './room.ts';

@@ -4,7 +4,7 @@ import type { RequestListener } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { chromium, type Page } from 'playwright-core';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
-import { headlessOptions } from '../../../scripts/chromium-options.mjs';
+import { headlessOptions } from '../../../test-support/browsers/chromium-options.mjs';
 import { readSnippet } from '../../../test-support/snippet.mjs';
 import { PATIENTLY, Tabs } from '../../common/tabs.ts';
 import { Deployment } from '../../test/deployment.ts';

@@ -4,7 +4,7 @@ import { initTRPC, TRPCError } from '@trpc/server';
 import { createHTTPHandler } from '@trpc/server/adapters/standalone';
 import { chromium } from 'playwright-core';
 import { afterAll, expect, it } from 'vitest';
-import { headlessOptions } from '../../../scripts/chromium-options.mjs';
+import { headlessOptions } from '../../../test-support/browsers/chromium-options.mjs';
 import { ChatRoom } from '../../common/chat-room.ts';
 import { PATIENTLY } from '../../common/tabs.ts';
 import { startFeed } from '../../test/feed-run.ts';

@@ -1,8 +1,8 @@
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { addressOf, Network } from '../../../scripts/network.mjs';
-import { canCreateNamespaces, coturn } from '../../../scripts/network-programs.mjs';
+import { addressOf, Network } from '../../../test-support/network/network.mjs';
+import { canCreateNamespaces, coturn } from '../../../test-support/network/programs.mjs';
 
 const [SERVER, CLIENT, PEER] = [1, 2, 3];
 const SECRET = 'shared-with-coturn';

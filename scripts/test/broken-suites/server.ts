@@ -1,4 +1,4 @@
-import { command } from '../../command.mjs';
+import { command } from '../../../test-support/programs/command.mjs';
 
 const SERVER = `const server = require('node:net').createServer();
   server.listen(0, '127.0.0.1', () => console.log(server.address().port))`;

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { startWorkerd } from '../../../../scripts/workerd.mjs';
+import { startWorkerd } from '../../../../test-support/programs/workerd.mjs';
 
 const contents = `
 import { nextTask } from '../../src/platform/next-task.ts';

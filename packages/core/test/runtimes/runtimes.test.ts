@@ -4,8 +4,8 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { afterAll, expect, it } from 'vitest';
-import { startWorkerd } from '../../../../scripts/workerd.mjs';
-import { root } from '../../../../scripts/workspace.mjs';
+import { startWorkerd } from '../../../../test-support/programs/workerd.mjs';
+import { root } from '../../../../test-support/programs/workspace.mjs';
 import type { Result } from './results.ts';
 
 // Stay inside the repository, because Bun resolves packages relative to the script.

@@ -1,7 +1,7 @@
 import { chromium } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
-import { Network, TURN_SERVER } from '../../../../scripts/network.mjs';
-import { canCreateNamespaces } from '../../../../scripts/network-programs.mjs';
+import { Network, TURN_SERVER } from '../../../../test-support/network/network.mjs';
+import { canCreateNamespaces } from '../../../../test-support/network/programs.mjs';
 import { bundleApp, Site } from '../../../../test-support/site.ts';
 
 const [HOST, GUEST] = [1, 2];

@@ -1,14 +1,14 @@
 // The simulator tests the exact timings. The limits here only rule out waiting for a long timeout.
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { addressOf, type Nat } from '../../../../scripts/network.mjs';
-import { canCreateNamespaces } from '../../../../scripts/network-programs.mjs';
 import {
   Deployment,
   TURN_ADDRESS,
   TURN_SECRET,
 } from '../../../../test-support/deployment/deployment.mjs';
 import type { Device } from '../../../../test-support/deployment/device.mjs';
+import { addressOf, type Nat } from '../../../../test-support/network/network.mjs';
+import { canCreateNamespaces } from '../../../../test-support/network/programs.mjs';
 import { Site } from '../../../../test-support/site.ts';
 
 const EVENTUALLY = { timeout: 30_000 };

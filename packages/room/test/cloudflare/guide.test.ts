@@ -8,8 +8,8 @@ import path from 'node:path';
 import { transform } from 'esbuild';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { startWorkerd } from '../../../../scripts/workerd.mjs';
-import { root } from '../../../../scripts/workspace.mjs';
+import { startWorkerd } from '../../../../test-support/programs/workerd.mjs';
+import { root } from '../../../../test-support/programs/workspace.mjs';
 import { createSecret, defineRoom, joinRoom, type Room } from '../../src/index.ts';
 import { CINEMA, GUIDE, open, snippet, withDefinition } from '../server/guide.ts';
 

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { startWorkerd } from '../../../../scripts/workerd.mjs';
+import { startWorkerd } from '../../../../test-support/programs/workerd.mjs';
 import { createFolder } from '../server/site.ts';
 import { describeServer } from '../server/suite.ts';
 

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { build } from 'esbuild';
 import { expect, type TestContext, test, vi } from 'vitest';
-import { root } from '../../../../scripts/workspace.mjs';
+import { root } from '../../../../test-support/programs/workspace.mjs';
 import { createSecret } from '../../src/index.ts';
 import { GUIDE, open, snippet, withDefinition } from '../server/guide.ts';
 import { createFolder, SOON, visitorsOf } from '../server/site.ts';

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { startWorkerd } from '../../../../scripts/workerd.mjs';
+import { startWorkerd } from '../../../../test-support/programs/workerd.mjs';
 import type { HubMetrics } from '../../src/hub/hub.ts';
 import type { Host } from './host.ts';
 import { OPTIONS } from './options.ts';

@@ -1,7 +1,7 @@
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { Network, NO_MDNS, TURN_SERVER } from '../../../../scripts/network.mjs';
-import { canCreateNamespaces } from '../../../../scripts/network-programs.mjs';
+import { Network, NO_MDNS, TURN_SERVER } from '../../../../test-support/network/network.mjs';
+import { canCreateNamespaces } from '../../../../test-support/network/programs.mjs';
 import type { Site } from '../../../../test-support/site.ts';
 import type { TestMember, TestPage } from './app/main.ts';
 import { serveApp } from './serve-app.ts';

@@ -1,7 +1,7 @@
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, defaultClientConditions, type InlineConfig } from 'vite';
-import type { Network } from '../../../../scripts/network.mjs';
+import type { Network } from '../../../../test-support/network/network.mjs';
 import { Site } from '../../../../test-support/site.ts';
 
 /** Builds the app as any Vite user would, and serves it on loopback or in `network`. */

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import * as datachannel from 'node-datachannel/polyfill';
 import { expect, it, onTestFinished } from 'vitest';
-import { coturn } from '../../../../scripts/network-programs.mjs';
+import { coturn } from '../../../../test-support/network/programs.mjs';
 import { Link } from '../../src/link.ts';
 
 const SECRET = 'shared-with-coturn';

@@ -11,8 +11,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { createSignalingServer } from '@doyen/signaling/node';
 import { build } from 'esbuild';
 import { type TestContext, test } from 'vitest';
-import { superviseGroup } from '../../../../scripts/command.mjs';
-import { root } from '../../../../scripts/workspace.mjs';
+import { superviseGroup } from '../../../../test-support/programs/command.mjs';
+import { root } from '../../../../test-support/programs/workspace.mjs';
 import { readSnippet } from '../../../../test-support/snippet.mjs';
 import { createSecret } from '../../src/index.ts';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { withResolvers } from '@doyen/core/internal';
 import { expect, it, onTestFinished } from 'vitest';
-import { chromiumOptions } from '../../../../../scripts/chromium-options.mjs';
+import { chromiumOptions } from '../../../../../test-support/browsers/chromium-options.mjs';
 import { ProcessGroup } from '../../../../../test-support/browsers/process-group.ts';
 import { bundleApp, Site } from '../../../../../test-support/site.ts';
 

@@ -1,7 +1,7 @@
 // The programs that network.mjs runs. This file loads before the dependencies are installed.
 
-import { ServerProgram } from '../test-support/brokers/server-program.mjs';
-import { Program } from './program.mjs';
+import { ServerProgram } from '../brokers/server-program.mjs';
+import { Program } from '../programs/program.mjs';
 
 export const canCreateNamespaces = process.platform === 'linux' && process.getuid?.() === 0;
 

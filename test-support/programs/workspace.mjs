@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { command } from './command.mjs';
 
 /** The repository root. This module runs before installation, so it may use only Node built-ins. */
-export const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
+export const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '../..');
 
 const manifest = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { chromiumOptions, PUBLIC_STUN_HOST } from '../chromium-options.mjs';
+import { chromiumOptions, PUBLIC_STUN_HOST } from './chromium-options.mjs';
 
 test.each([
   [[], ''],

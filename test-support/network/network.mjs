@@ -8,8 +8,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { headlessOptions } from './chromium-options.mjs';
-import { coturn, iproute2, nftables, python } from './network-programs.mjs';
+import { headlessOptions } from '../browsers/chromium-options.mjs';
+import { coturn, iproute2, nftables, python } from './programs.mjs';
 
 /** The address of all servers. They run in the `hub` namespace, which routes between the others. */
 export const SERVER_ADDRESS = '198.18.0.1';

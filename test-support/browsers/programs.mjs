@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import path from 'node:path';
-import { Program } from './program.mjs';
-import { isInstalled, root } from './workspace.mjs';
+import { Program } from '../programs/program.mjs';
+import { isInstalled, root } from '../programs/workspace.mjs';
 
 export const chromium = new Program({
   name: 'chromium',
