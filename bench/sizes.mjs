@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
-import { APPS, bundleSize } from '../scripts/bundle-size.mjs';
+import { APPS, bundleSize } from '../test-support/bundle-size.mjs';
 import { root } from '../test-support/programs/workspace.mjs';
 import { table } from './statistics.mjs';
 

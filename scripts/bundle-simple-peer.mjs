@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { build } from 'esbuild';
 import { root } from '../test-support/programs/workspace.mjs';
-import { bundledLicenses } from './licenses.mjs';
+import { bundledLicenses } from './release/licenses.mjs';
 
 /** The export of shims.ts that replaces each module. */
 const SHIMS = {

@@ -2,8 +2,8 @@
 // tests need, or all of them. Run it as root.
 import { execFileSync } from 'node:child_process';
 import { findMissing } from '../test-support/programs/program.mjs';
-import { programsOf, select } from './plan.mjs';
-import { SUITES } from './suites.mjs';
+import { programsOf, select } from './runner/plan.mjs';
+import { SUITES } from './runner/suites.mjs';
 
 // .ci/run passes on its arguments, which can include the `--all` of `npm test`.
 const names = process.argv.slice(2).filter((name) => name !== '--all');

@@ -1,4 +1,4 @@
-import { APPS, bundleSize } from '../../scripts/bundle-size.mjs';
+import { APPS, bundleSize } from '../../test-support/bundle-size.mjs';
 import { gzipBytes, use } from '../sizes.mjs';
 import { table } from '../statistics.mjs';
 import { versionOf } from './contenders.mjs';

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { build } from 'esbuild';
 import { root } from '../../test-support/programs/workspace.mjs';
-import { bundledLicenses } from '../licenses.mjs';
+import { bundledLicenses } from './licenses.mjs';
 
 const ENTRY = `export * from './features/shared/index.js';
 export * from './engines/tabs/index.js';

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
+import { APPS, bundledFiles, bundleSize, RECORD_FILE } from '../../test-support/bundle-size.mjs';
 import { root } from '../../test-support/programs/workspace.mjs';
-import { APPS, bundledFiles, bundleSize, RECORD_FILE } from '../bundle-size.mjs';
 
 const recorded: Record<string, number> = JSON.parse(readFileSync(RECORD_FILE, 'utf8'));
 const ADVICE = 'If the growth is intended, run `npm run size:update` and explain it in the commit';

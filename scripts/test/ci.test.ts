@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { command } from '../../test-support/programs/command.mjs';
-import { root } from './source.ts';
+import { root } from '../../test-support/source.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'doyen-ci-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

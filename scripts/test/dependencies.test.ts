@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { read } from './source.ts';
+import { read } from '../../test-support/source.ts';
 
 test('users get the licenses of bundled packages, but do not install them again', () => {
   const bundle = read('packages/webrtc/simple-peer/index.js');

@@ -1,8 +1,8 @@
 import ts from 'typescript-6';
 import { describe, expect, test } from 'vitest';
 import { ERROR_CODES } from '../../packages/signaling/src/protocol/protocol.ts';
+import { parse, visit } from '../../test-support/source.ts';
 import { NODE_FAULTS, PROVIDER_FAULTS, SIGNALING_ERRORS } from './fault-outcomes.ts';
-import { parse, visit } from './source.ts';
 import { titles } from './title.ts';
 
 describe.each([

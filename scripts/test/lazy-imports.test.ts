@@ -1,6 +1,6 @@
 import ts from 'typescript-6';
 import { expect, test } from 'vitest';
-import { files, isProduct, parse, visit } from './source.ts';
+import { files, isProduct, parse, visit } from '../../test-support/source.ts';
 
 /** A download can fail, so each of these must be awaited by a call that then rejects (ADR 12). */
 const AWAITED_BY_A_CALLER = [

@@ -1,6 +1,6 @@
 import ts from 'typescript-6';
 import { expect, test } from 'vitest';
-import { files, isProduct, parse, read, visit } from './source.ts';
+import { files, isProduct, parse, read, visit } from '../../test-support/source.ts';
 
 // docs/reference/LIMITS.md names constants and options, which must not outlive the code.
 

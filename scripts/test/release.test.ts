@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { read } from './source.ts';
+import { read } from '../../test-support/source.ts';
 
 interface Job {
   readonly permissions?: unknown;

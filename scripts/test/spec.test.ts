@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { files, read } from './source.ts';
+import { files, read } from '../../test-support/source.ts';
 import { citedRules, titles } from './title.ts';
 
 // Checks that the documentation and the tests refer to each other correctly.

@@ -3,10 +3,10 @@ import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { command } from '../../test-support/programs/command.mjs';
 import { Program } from '../../test-support/programs/program.mjs';
 import { tool } from '../../test-support/programs/workspace.mjs';
-import { PACKAGES, plan, select } from '../plan.mjs';
-import { estimateSeconds, limitMs, schedule } from '../schedule.mjs';
-import { PROJECTS, SUITES } from '../suites.mjs';
-import { files, root } from './source.ts';
+import { files, root } from '../../test-support/source.ts';
+import { PACKAGES, plan, select } from '../runner/plan.mjs';
+import { estimateSeconds, limitMs, schedule } from '../runner/schedule.mjs';
+import { PROJECTS, SUITES } from '../runner/suites.mjs';
 
 /** Every test file and its suite, according to Vitest. */
 let inVitest: { suite: string; file: string }[];

@@ -1,6 +1,6 @@
 import ts from 'typescript-6';
 import { expect, test } from 'vitest';
-import { files, isCode, isProduct, parse, place, read, visit } from './source.ts';
+import { files, isCode, isProduct, parse, place, read, visit } from '../../test-support/source.ts';
 
 const SHIPPED = /^(packages\/[^/]+\/src|demo|examples)\//;
 

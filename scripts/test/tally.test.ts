@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { playwrightTally, summaryLine, Tally, vitestTally } from '../tally.mjs';
+import { playwrightTally, summaryLine, Tally, vitestTally } from '../runner/tally.mjs';
 
 const scratch = mkdtempSync(path.join(tmpdir(), 'doyen-tally-'));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));

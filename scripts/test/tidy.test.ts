@@ -1,7 +1,16 @@
 import path from 'node:path';
 import ts from 'typescript-6';
 import { beforeAll, expect, test } from 'vitest';
-import { files, isCode, isProduct, lineCount, parse, place, read, visit } from './source.ts';
+import {
+  files,
+  isCode,
+  isProduct,
+  lineCount,
+  parse,
+  place,
+  read,
+  visit,
+} from '../../test-support/source.ts';
 
 // Enforces docs/internals/CONVENTIONS.md. Import rules are in .dependency-cruiser.mjs.
 

@@ -1,5 +1,5 @@
 import ts from 'typescript-6';
-import { files, isCode, parse, read, visit } from './source.ts';
+import { files, isCode, parse, read, visit } from '../../test-support/source.ts';
 
 /** A test's title, or the static prefix of a computed title. */
 export interface Title {

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import ts from 'typescript-6';
 import { expect, it } from 'vitest';
-import { files, parse, place, read, root, visit } from '../../../../scripts/test/source.ts';
+import { files, parse, place, read, root, visit } from '../../../../test-support/source.ts';
 
 // Only tests may disable a safety rule. Neither production code nor applications can override one.
 

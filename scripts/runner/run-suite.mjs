@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
-import { command } from '../test-support/programs/command.mjs';
-import { tool } from '../test-support/programs/workspace.mjs';
+import { command } from '../../test-support/programs/command.mjs';
+import { tool } from '../../test-support/programs/workspace.mjs';
 import { playwrightTally, Tally, vitestTally } from './tally.mjs';
 
 /** How long an interrupted worker has to print its stack. */

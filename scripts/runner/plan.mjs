@@ -1,9 +1,9 @@
 // Turns the arguments of `npm test` into suites. Loads before dependencies are installed.
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
-import { canCreateNamespaces } from '../test-support/network/programs.mjs';
-import { findMissing } from '../test-support/programs/program.mjs';
-import { root } from '../test-support/programs/workspace.mjs';
+import { canCreateNamespaces } from '../../test-support/network/programs.mjs';
+import { findMissing } from '../../test-support/programs/program.mjs';
+import { root } from '../../test-support/programs/workspace.mjs';
 import { PACKAGE_SECONDS } from './package-seconds.mjs';
 
 /** @typedef {import('./suites.mjs').Suite} Suite */

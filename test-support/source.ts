@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 // TypeScript 7 cannot parse a file outside a project.
 import ts from 'typescript-6';
 
-export const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '../..');
+export const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 
 const GENERATED = new Set([
   'node_modules',

@@ -2,7 +2,7 @@
 // pass.
 import path from 'node:path';
 import { beforeEach } from 'vitest';
-import { BATCH, SCHEDULES } from './fault-schedules/schedule-count.ts';
+import { BATCH, SCHEDULES } from '../fault-schedules/schedule-count.ts';
 
 beforeEach(({ task, onTestFailed }) => {
   onTestFailed(() => {

@@ -3,7 +3,8 @@
 // file.
 import { Server } from 'node:net';
 
-const ADVICE = 'Add this test file to a real-time suite in scripts/suites.mjs, such as `io`.';
+const ADVICE =
+  'Add this test file to a real-time suite in scripts/runner/suites.mjs, such as `io`.';
 
 Server.prototype.listen = () => {
   throw new Error(`A simulation suite cannot start a server. ${ADVICE}`);

@@ -1,18 +1,18 @@
 // Defines the test suites for both `npm test` and vitest.config.ts. Loads before dependencies are
 // installed.
-import { etcd, etcdctl } from '../test-support/brokers/etcd.mjs';
-import { nats } from '../test-support/brokers/nats.mjs';
-import { nginx } from '../test-support/brokers/nginx.mjs';
-import { postgres } from '../test-support/brokers/postgres.mjs';
-import { redis } from '../test-support/brokers/redis.mjs';
-import { chromium, firefox, webkit, xvfb } from '../test-support/browsers/programs.mjs';
+import { etcd, etcdctl } from '../../test-support/brokers/etcd.mjs';
+import { nats } from '../../test-support/brokers/nats.mjs';
+import { nginx } from '../../test-support/brokers/nginx.mjs';
+import { postgres } from '../../test-support/brokers/postgres.mjs';
+import { redis } from '../../test-support/brokers/redis.mjs';
+import { chromium, firefox, webkit, xvfb } from '../../test-support/browsers/programs.mjs';
 import {
   canCreateNamespaces,
   coturn,
   iproute2,
   nftables,
   python,
-} from '../test-support/network/programs.mjs';
+} from '../../test-support/network/programs.mjs';
 
 /**
  * @typedef {object} Suite
@@ -25,7 +25,7 @@ import {
  * @property {boolean} [isRandomized] `DOYEN_SCHEDULES` multiplies its work.
  * @property {number} [workers] How many processes it keeps busy. Defaults to one.
  * @property {boolean} [isDefault] Runs without `--all`, provided that its programs are installed.
- * @property {import('../test-support/programs/program.mjs').Program[]} [programs]
+ * @property {import('../../test-support/programs/program.mjs').Program[]} [programs]
  * @property {boolean} [needsRoot]
  * @property {number} [minNode] The oldest major version of Node that it runs on. On an older one,
  * `--all` omits it.

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { build } from 'vite';
-import { root } from '../test-support/programs/workspace.mjs';
+import { root } from './programs/workspace.mjs';
 
 export const RECORD_FILE = path.join(root, 'bench/sizes.json');
 
