@@ -1,4 +1,4 @@
-// A child process for `file-process.test.ts` that writes one record as its argument specifies.
+// A child process for the `file-process` test that writes one record as its argument specifies.
 import { FileMedium } from '../../src/store/file-store.ts';
 import { type FilePlace, type FileSystem, placeOf } from '../../src/store/file-system.ts';
 import { storeOn } from '../../src/store/medium.ts';

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test, vi } from 'vitest';
 import { root } from '../../test-support/source.ts';
 import { runSuite } from '../runner/run-suite.mjs';
-import { connection } from './connection.ts';
+import { connection } from '../../test-support/network/connection.ts';
 
 const cwd = fileURLToPath(new URL('broken-suites', import.meta.url));
 /** Several times what these suites need to reach their fault. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { command } from '../../test-support/programs/command.mjs';
-import { connection } from './connection.ts';
+import { command } from './command.mjs';
+import { connection } from '../network/connection.ts';
 
 const LIMIT_MS = 20_000;
 
