@@ -1,51 +1,72 @@
 // Turns the arguments of `npm test` into suites. Loads before dependencies are installed.
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
+import { parseArgs } from 'node:util';
 import { canCreateNamespaces } from '../../test-support/network/programs.mjs';
 import { findMissing } from '../../test-support/programs/program.mjs';
 import { root } from '../../test-support/programs/workspace.mjs';
-import { PACKAGE_SECONDS } from './package-seconds.mjs';
+import { suiteOf } from './patterns.mjs';
 
 /** @typedef {import('./suites.mjs').Suite} Suite */
+/** @typedef {{ all?: boolean, extra?: boolean, names?: string[], except?: string[] }} Selection */
 
 export const PACKAGES = readdirSync(path.join(root, 'packages'), { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => name);
 
 /**
- * Decides which suites run. A suite with unmet requirements is `blocked`, which is a failure, if it
- * was requested by its own name or with `all`. Otherwise it is `omitted`, as is one that needs a
- * newer Node unless it was named.
- *
- * @param {Suite[]} suites
- * @param {{ all?: boolean, names?: string[] }} selection
+ * @param {string[]} args
+ * @returns {Selection}
  */
-export async function plan(suites, { all = false, names = [] }) {
-  const { candidates, selected } = select(suites, { all, names });
-  const missing = await findMissing(programsOf(selected));
-  const runnable = [];
-  const blocked = [];
-  const omitted = [];
-  for (const suite of candidates) {
-    const { name, description } = suite;
-    const reason = unmetRequirements(suite, missing).join(' ');
-    if (!selected.includes(suite)) omitted.push({ name, reason: description });
-    else if (!reason) runnable.push(suite);
-    else if (names.includes(name) || (all && !isNodeTooOld(suite))) blocked.push({ name, reason });
-    else omitted.push({ name, reason });
-  }
-  return { runnable, blocked, omitted };
+export function parseSelection(args) {
+  const { values, positionals } = parseArgs({
+    args,
+    options: {
+      all: { type: 'boolean' },
+      extra: { type: 'boolean' },
+      except: { type: 'string', multiple: true },
+    },
+    allowPositionals: true,
+  });
+  return { ...values, names: positionals };
 }
 
 /**
- * Resolves the names of packages and suites. Packages narrow the `candidates` to the suites that
- * have their test files, and the names of suites then choose among those.
+ * Decides which suites run. A suite with unmet requirements is `blocked`, which is a failure, if it
+ * was requested by its name, `all` or `extra`. Otherwise it is `unavailable`, as is one that needs
+ * a newer Node unless it was named. Suites that were not selected are `omitted`.
  *
  * @param {Suite[]} suites
- * @param {{ all?: boolean, names?: string[] }} selection
- * @returns {{ candidates: Suite[], selected: Suite[] }}
+ * @param {Selection} selection
  */
-export function select(suites, { all = false, names = [] }) {
+export async function plan(suites, selection) {
+  const { all, extra, names = [] } = selection;
+  const { selected, omitted } = select(suites, selection);
+  const missing = await findMissing(programsOf(selected));
+
+  const runnable = [];
+  const blocked = [];
+  const unavailable = [];
+  for (const suite of selected) {
+    const { name } = suite;
+    const reason = unmetRequirements(suite, missing).join(' ');
+    const isRequired = names.includes(name) || ((all || extra) && !isNodeTooOld(suite));
+    if (!reason) runnable.push(suite);
+    else if (isRequired) blocked.push({ name, reason });
+    else unavailable.push({ name, reason });
+  }
+  return { runnable, blocked, unavailable, omitted };
+}
+
+/**
+ * Resolves the names of packages and suites. Packages narrow the candidates to the suites that have
+ * their test files, and the other arguments then choose among those.
+ *
+ * @param {Suite[]} suites
+ * @param {Selection} selection
+ * @returns {{ selected: Suite[], omitted: Suite[] }}
+ */
+export function select(suites, { all = false, extra = false, names = [], except = [] }) {
   const packages = PACKAGES.filter((name) => names.includes(name));
   const suiteNames = names.filter((name) => !packages.includes(name));
   // A script such as `lint` cannot be limited to a package, so it runs in full if it is named.
@@ -53,21 +74,25 @@ export function select(suites, { all = false, names = [] }) {
   const candidates = packages.length > 0 ? [...scripts, ...narrow(suites, packages)] : suites;
 
   const known = candidates.map(({ name }) => name);
-  const unknown = suiteNames.find((name) => !known.includes(name));
-  if (unknown) {
+  const unknown = [...suiteNames, ...except].find((name) => !known.includes(name));
+  if (unknown !== undefined) {
     const problem =
       packages.length > 0
         ? `no tests of ${packages.join(' or ')} are in a suite named "${unknown}"`
-        : `"${unknown}" is neither a package (${PACKAGES.join(', ')}) nor a suite`;
-    throw new RangeError(`${problem}. Choose from: ${known.join(', ')}.`);
+        : `"${unknown}" is not a suite`;
+    const choices = `Suites: ${known.join(', ')}.\nPackages: ${PACKAGES.join(', ')}.`;
+    throw new RangeError(`${problem}.\n${choices}`);
   }
 
-  const selected = candidates.filter(({ name, isDefault }) => {
+  const selected = candidates.filter(({ name, tier }) => {
+    if (except.includes(name)) return false;
+    if (suiteNames.includes(name)) return true;
+    if (tier === 'extra') return extra;
     if (all) return true;
-    if (suiteNames.length > 0) return suiteNames.includes(name);
-    return packages.length > 0 || isDefault;
+    if (extra || suiteNames.length > 0) return false;
+    return packages.length > 0 || tier === 'quick';
   });
-  return { candidates, selected };
+  return { selected, omitted: candidates.filter((suite) => !selected.includes(suite)) };
 }
 
 /** @param {Suite[]} suites */
@@ -77,21 +102,9 @@ export function programsOf(suites) {
 
 /** Returns the suites that have test files of these packages, each limited to those files. */
 function narrow(suites, packages) {
-  const tests = packages.flatMap((owner) =>
-    testFilesOf(owner).map((file) => ({ owner, suite: suiteOf(file, suites) })),
-  );
-  return suites.flatMap((suite) => {
-    const included = tests.filter((test) => test.suite === suite);
-    if (included.length === 0) return [];
-    const owners = [...new Set(included.map(({ owner }) => owner))];
-    const secondsOf = (owner) => PACKAGE_SECONDS[owner]?.[suite.name] ?? suite.seconds;
-    return {
-      ...suite,
-      folders: owners.map((owner) => `packages/${owner}/`),
-      workers: Math.min(suite.workers ?? 1, included.length),
-      seconds: owners.reduce((sum, owner) => sum + secondsOf(owner), 0),
-    };
-  });
+  const used = new Set(packages.flatMap(testFilesOf).map((file) => suiteOf(file, suites)));
+  const filters = packages.map((name) => `packages/${name}/`);
+  return suites.filter((suite) => used.has(suite)).map((suite) => ({ ...suite, filters }));
 }
 
 function testFilesOf(name) {
@@ -99,13 +112,6 @@ function testFilesOf(name) {
   return readdirSync(path.join(root, folder), { recursive: true })
     .filter((file) => file.endsWith('.test.ts'))
     .map((file) => path.join(folder, file));
-}
-
-/** Node 20 warns that `matchesGlob()` is experimental, so package.json disables that warning. */
-function suiteOf(file, suites) {
-  return suites.findLast(({ include = [] }) =>
-    include.some((glob) => path.matchesGlob(file, glob)),
-  );
 }
 
 const isNodeTooOld = ({ minNode = 0 }) => Number.parseInt(process.versions.node, 10) < minNode;

@@ -9,15 +9,16 @@ import { playwrightTally, Tally, vitestTally } from './tally.mjs';
 
 /** How long an interrupted worker has to print its stack. */
 const STACK_MS = 2000;
+const PROGRESS_REPORTER = path.join(import.meta.dirname, 'progress-reporter.mjs');
 
 /**
  * Runs one suite and returns its results. A crash or a hang is a failure, and leaves no process
  * behind.
  *
- * @param {Pick<import('./suites.mjs').Suite, 'name' | 'script' | 'folders'>} suite
- * @param {{ cwd: string, limitMs: number, print: (line: string) => void }} options
+ * @param {Pick<import('./suites.mjs').Suite, 'name' | 'script' | 'filters'>} suite
+ * @param {{ cwd: string, maxSilenceMs: number, print: (line: string) => void }} options
  */
-export async function runSuite({ name, script, folders = [] }, { cwd, limitMs, print }) {
+export async function runSuite({ name, script, filters = [] }, { cwd, maxSilenceMs, print }) {
   const scratch = mkdtempSync(path.join(tmpdir(), 'doyen-test-'));
   const removeScratch = () => rmSync(scratch, { recursive: true, force: true });
   process.once('exit', removeScratch);
@@ -27,11 +28,12 @@ export async function runSuite({ name, script, folders = [] }, { cwd, limitMs, p
 
   const { file, args, env, shell, readTally } = script
     ? npm(script, report)
-    : vitest(name, folders, report);
-  let timeout = `timed out after ${Math.round(limitMs / 1000)} s`;
+    : vitest(name, filters, report);
+  let timeout = `was silent for ${Math.round(maxSilenceMs / 1000)} s`;
   const { code, timedOut } = await command(file, args, {
     cwd,
-    limitMs,
+    limitMs: maxSilenceMs,
+    isSilenceLimit: true,
     shell,
     env: { ...env, DOYEN_WORKERS: workers },
     quiet: true,
@@ -52,11 +54,16 @@ export async function runSuite({ name, script, folders = [] }, { cwd, limitMs, p
   return tally;
 }
 
-function vitest(project, folders, report) {
-  const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${report}`];
+function vitest(project, filters, report) {
+  const reporters = [
+    '--reporter=default',
+    `--reporter=${PROGRESS_REPORTER}`,
+    '--reporter=json',
+    `--outputFile.json=${report}`,
+  ];
   return {
     file: process.execPath,
-    args: [tool('vitest', 'vitest'), 'run', `--project=${project}`, ...reporters, ...folders],
+    args: [tool('vitest', 'vitest'), 'run', `--project=${project}`, ...reporters, ...filters],
     env: { NO_COLOR: '1' },
     readTally: vitestTally,
   };

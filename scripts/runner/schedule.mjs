@@ -1,31 +1,30 @@
-// Decides when each suite runs, and for how long it may.
+// Decides when each suite runs, and when it counts as hung.
 import { availableParallelism } from 'node:os';
 import { inspect } from 'node:util';
 
 /** @typedef {import('./suites.mjs').Suite} Suite */
 
-const CORES = availableParallelism();
-/** Installing, starting and other load on the machine weigh most on short suites. */
-const SLACK_S = 60;
+/** Several times as long as the slowest test takes. */
+const MAX_SILENCE_MS = 300_000;
 
 /**
  * Runs the CPU-bound suites, and only then those with real deadlines, which would otherwise miss
  * them whenever a simulation took the processor.
  *
- * In each phase the longest suites start first. Their `workers` add up to at most `cores`, or one
- * more for real-time suites, which also wait. A suite with more workers than that runs alone.
+ * In each phase, suites start in order as soon as they fit. Together they may ask for one core more
+ * than there are, because every suite also waits. A suite that asks for more than that runs alone.
  *
- * @template {Pick<Suite, 'seconds' | 'workers' | 'isRealTime'>} Task
+ * @template {Pick<Suite, 'workers' | 'cores' | 'isRealTime'>} Task
  * @param {Task[]} suites
  * @param {(suite: Task) => Promise<void>} run
- * @param {number} cores
+ * @param {number} availableCores
  */
-export async function schedule(suites, run, cores = CORES) {
+export async function schedule(suites, run, availableCores = availableParallelism()) {
+  const capacity = availableCores + 1;
+  const costOf = ({ workers = 1, cores = workers }) => Math.min(cores, capacity);
+
   for (const phase of [false, true]) {
-    const capacity = capacityOf(phase, cores);
-    const costOf = ({ workers = 1 }) => Math.min(workers, capacity);
     const waiting = suites.filter(({ isRealTime = false }) => isRealTime === phase);
-    waiting.sort((a, b) => b.seconds - a.seconds);
     const running = new Set();
     let free = capacity;
     while (waiting.length + running.size > 0) {
@@ -34,6 +33,7 @@ export async function schedule(suites, run, cores = CORES) {
         await Promise.race(running);
         continue;
       }
+
       const [suite] = waiting.splice(index, 1);
       free -= costOf(suite);
       const ended = run(suite).finally(() => {
@@ -46,46 +46,15 @@ export async function schedule(suites, run, cores = CORES) {
 }
 
 /**
- * Estimates how long {@link schedule} takes. A phase lasts at least as long as its longest suite,
- * its total work divided among the workers, and those of its suites that cannot overlap.
+ * How long a suite may print nothing before it counts as hung. One that still reports results is
+ * merely slow, so its total time has no limit.
  *
- * @param {Pick<Suite, 'seconds' | 'workers' | 'isRealTime'>[]} suites
- * @param {number} cores
+ * @param {Pick<Suite, 'isRandomized'>} suite
  */
-export function estimateSeconds(suites, cores = CORES) {
-  let total = 0;
-  for (const phase of [false, true]) {
-    const capacity = capacityOf(phase, cores);
-    let longest = 0;
-    let work = 0;
-    let sequential = 0;
-    for (const { seconds, workers = 1, isRealTime = false } of suites) {
-      if (isRealTime !== phase) continue;
-      longest = Math.max(longest, seconds);
-      work += seconds * Math.min(workers, capacity);
-      if (workers > capacity / 2) sequential += seconds;
-    }
-    total += Math.max(longest, work / capacity, sequential);
-  }
-  return total;
-}
-
-/**
- * The time after which a suite counts as hung: twice its usual time on two cores, plus a minute.
- *
- * @param {Pick<Suite, 'seconds' | 'isRandomized'>} suite
- */
-export function limitMs({ seconds, isRandomized }) {
+export function maxSilenceMs({ isRandomized }) {
   const schedules = isRandomized ? factor('DOYEN_SCHEDULES') : 1;
-  const slowdown = factor('DOYEN_PATIENCE') * Math.max(1, 2 / CORES);
   // A longer delay overflows setTimeout(), which then fires immediately.
-  return Math.min((2 * seconds * schedules + SLACK_S) * slowdown * 1000, 2 ** 31 - 1);
-}
-
-function capacityOf(isRealTime, cores) {
-  // A third busy process on two cores gains nothing, and brings every test 50% closer to its
-  // timeout.
-  return isRealTime ? cores + 1 : cores;
+  return Math.min(MAX_SILENCE_MS * schedules * factor('DOYEN_PATIENCE'), 2 ** 31 - 1);
 }
 
 function factor(variable) {

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 
 const EXCERPT_LINES = 20;
@@ -12,6 +13,8 @@ export class Tally {
   skipped = [];
   /** @type {string[]} The start of each failed test's error, under the test's name. */
   errors = [];
+  /** @type {{ file: string, durationMs: number }[]} */
+  files = [];
 
   get isEmpty() {
     return this.passed + this.failed.length + this.skipped.length === 0;
@@ -28,6 +31,7 @@ export class Tally {
     this.failed.push(...other.failed);
     this.skipped.push(...other.skipped);
     this.errors.push(...other.errors);
+    this.files.push(...other.files);
   }
 }
 
@@ -39,7 +43,9 @@ export function summaryLine({ passed, failed, skipped }) {
 
 export function vitestTally(file) {
   const tally = new Tally();
-  for (const { name, status, message, assertionResults } of read(file)?.testResults ?? []) {
+  for (const result of read(file)?.testResults ?? []) {
+    const { name, status, message, assertionResults, startTime, endTime } = result;
+    tally.files.push({ file: name, durationMs: endTime - startTime });
     for (const { fullName, status: verdict, failureMessages } of assertionResults) {
       if (verdict === 'passed') tally.passed += 1;
       else if (verdict === 'failed') tally.fail(fullName, failureMessages?.[0]);
@@ -70,8 +76,19 @@ export function playwrightTally(file) {
     }
     for (const inner of suite.suites ?? []) visit(inner, [...above, inner.title]);
   };
-  for (const suite of report?.suites ?? []) visit(suite, [suite.title]);
+  for (const suite of report?.suites ?? []) {
+    visit(suite, [suite.title]);
+    const file = path.join(report.config.rootDir, suite.title);
+    tally.files.push({ file, durationMs: durationOf(suite) });
+  }
   return tally;
+}
+
+/** Adds up the times of a Playwright suite's tests, including those in nested suites. */
+function durationOf({ specs = [], suites = [] }) {
+  const results = specs.flatMap(({ tests }) => tests).flatMap((test) => test.results);
+  const durations = [...results.map(({ duration }) => duration), ...suites.map(durationOf)];
+  return durations.reduce((sum, duration) => sum + duration, 0);
 }
 
 /** A suite that was killed leaves no report. Its exit code records the failure. */

@@ -2,9 +2,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test, vi } from 'vitest';
+import { connection } from '../../test-support/network/connection.ts';
 import { root } from '../../test-support/source.ts';
 import { runSuite } from '../runner/run-suite.mjs';
-import { connection } from '../../test-support/network/connection.ts';
 
 const cwd = fileURLToPath(new URL('broken-suites', import.meta.url));
 /** Several times what these suites need to reach their fault. */

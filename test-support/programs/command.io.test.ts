@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { command } from './command.mjs';
 import { connection } from '../network/connection.ts';
+import { command } from './command.mjs';
 
 const LIMIT_MS = 20_000;
 

@@ -15,6 +15,7 @@ const hasProcessGroups = process.platform !== 'win32';
  * @param {string[]} args
  * @param {object} options
  * @param {number} options.limitMs
+ * @param {boolean} [options.isSilenceLimit] Restarts `limitMs` whenever output is captured.
  * @param {string} [options.cwd]
  * @param {Record<string, string | undefined>} [options.env]
  * @param {boolean} [options.shell] Runs it through a shell, without escaping the arguments.
@@ -25,7 +26,7 @@ const hasProcessGroups = process.platform !== 'win32';
  * @returns {Promise<{ code: number, output: string, timedOut: boolean }>}
  */
 export function command(file, args, options) {
-  const { limitMs, cwd, env, shell, quiet, onLine, onTimeout } = options;
+  const { limitMs, isSilenceLimit, cwd, env, shell, quiet, onLine, onTimeout } = options;
   // With a shell, Node 24 and later print a deprecation warning for separate arguments.
   const child = spawn(shell ? [file, ...args].join(' ') : file, shell ? [] : args, {
     cwd,
@@ -39,6 +40,7 @@ export function command(file, args, options) {
   for (const input of quiet ? [child.stdout, child.stderr] : []) {
     input.on('data', (chunk) => {
       output += chunk;
+      if (isSilenceLimit && !timeout) limit.refresh();
     });
     if (onLine) createInterface({ input }).on('line', onLine);
   }

@@ -3,8 +3,7 @@
 // file.
 import { Server } from 'node:net';
 
-const ADVICE =
-  'Add this test file to a real-time suite in scripts/runner/suites.mjs, such as `io`.';
+const ADVICE = 'Name this file after a real-time suite, as in NAME.real-time.test.ts.';
 
 Server.prototype.listen = () => {
   throw new Error(`A simulation suite cannot start a server. ${ADVICE}`);
