@@ -9,6 +9,8 @@ const ALARM_MS = 5000;
 export class Replica extends DurableObject {
   // The objects dial each other through their binding, so no outsider can connect.
   transport = websocket({ url: PEERS, WebSocket: socketClassFor(this.env.REPLICAS) });
+  /** @type {Promise<void> | undefined} */
+  running;
 
   /** A deploy stops every object, and only an alarm or a request starts it again. */
   alarm() {

@@ -29,7 +29,7 @@ for (const seat of ['A1', 'A2', 'A3', 'A4', 'B1', 'B2', 'B3', 'B4']) {
 
 function render() {
   show('status', `You are ${room.user} (${room.status}). Online: ${room.online.join(', ')}`);
-  for (const button of seats.children) {
+  for (const button of seats.querySelectorAll('button')) {
     const owner = room.preview.sold[button.id];
     button.textContent = `${button.id}: ${owner ?? 'free'}`;
     button.disabled = owner !== undefined;

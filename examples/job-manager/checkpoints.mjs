@@ -48,7 +48,7 @@ async function redisCheckpoints(url) {
   return {
     fence,
     async read() {
-      return JSON.parse((await client.get(KEYS.checkpoint)) ?? 'null');
+      return JSON.parse(String((await client.get(KEYS.checkpoint)) ?? 'null'));
     },
     async write(token, checkpoint) {
       const text = JSON.stringify(checkpoint);
@@ -66,7 +66,7 @@ export async function redisJournal(socket) {
   const client = await connect({ socket });
   try {
     const entries = await client.lRange(KEYS.journal, 0, -1);
-    return entries.map((entry) => JSON.parse(entry));
+    return entries.map((entry) => JSON.parse(String(entry)));
   } finally {
     client.destroy();
   }

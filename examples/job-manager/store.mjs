@@ -22,7 +22,14 @@ const file = fileStore(path.join(folder, 'checkpoint'));
 const KEY = 'checkpoint';
 
 // The guard serializes writes. It checks each token and persists the high-water mark first.
-const guarded = nodeGuard({ fence, maxBodyBytes: 16 * 1024 }, async (request, response, write) => {
+const guarded = nodeGuard({ fence, maxBodyBytes: 16 * 1024 }, handle);
+
+/**
+ * @param {import('node:http').IncomingMessage} request
+ * @param {import('node:http').ServerResponse} response
+ * @param {{ body: Uint8Array } | null} write
+ */
+async function handle(request, response, write) {
   const stored = await file.read(KEY);
   if (request.method === 'GET') return response.end(stored ?? 'null');
   if (request.method !== 'PUT' || !write) return response.writeHead(405).end();
@@ -31,7 +38,7 @@ const guarded = nodeGuard({ fence, maxBodyBytes: 16 * 1024 }, async (request, re
   await file.write(KEY, write.body, stored);
   emit({ type: 'stored', ...checkpoint });
   response.writeHead(204).end();
-});
+}
 
 function parsed(body) {
   try {
@@ -59,6 +66,7 @@ function emit(report) {
 }
 
 server.listen(0, '127.0.0.1', () => {
-  emit({ type: 'listening', port: server.address().port });
+  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
+  emit({ type: 'listening', port });
 });
 process.once('disconnect', () => process.exit());

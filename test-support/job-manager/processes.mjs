@@ -27,7 +27,7 @@ export class Processes {
   start(name, script, args = []) {
     const child = fork(script, args);
     this.#children.set(name, child);
-    child.on('message', (report) => this.note({ by: name, ...report }));
+    child.on('message', (/** @type {object} */ report) => this.note({ by: name, ...report }));
     child.once('exit', (code, signal) => {
       // `kill()` has removed a process whose exit is expected.
       if (this.#children.delete(name))

@@ -66,6 +66,7 @@ function shiftsOf(journal) {
   });
 }
 
+/** @param {{ by?: string, epoch?: number }} entry */
 function termOf({ by, epoch }) {
   return `${by} (epoch ${epoch})`;
 }
