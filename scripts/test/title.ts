@@ -11,8 +11,12 @@ export interface Title {
 const HOLDS_TESTS =
   /^packages\/[^/]+\/(test|src\/testing)\/|^demo\/(e2e|test)\/|^examples\/[^/]+\/test\/|^scripts\/(test|pack)\//;
 
+/** Mutants and controls do not test the product, so they cannot be a rule's only test. */
+const EXTRA = /\.(checkers|[\w-]*controls)\.test\.ts$/;
+
 export const titles: readonly Title[] = files.flatMap((file) => {
   if (/\/scenarios\/.*\.txt$/.test(file)) return scenarioTitle(file);
+  if (EXTRA.test(file)) return [];
   return HOLDS_TESTS.test(file) && isCode(file) ? codeTitles(file) : [];
 });
 

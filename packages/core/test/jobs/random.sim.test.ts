@@ -1,14 +1,8 @@
 // To replay one schedule and print its trace:
 //   DOYEN_REPLAY=quorum:17 npx vitest run jobs/random
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import {
-  reportSeed,
-  SEARCHED_SEEDS,
-  searchOrder,
-} from '../../../../test-support/fault-schedules/mutant-seeds.ts';
+import { describe, expect, it } from 'vitest';
 import { seeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { TIMEOUT_MS } from '../sim/failures.ts';
-import { MUTANTS } from './mutants.ts';
 import { MODES, PROFILE_COUNT, runSchedule } from './schedule.ts';
 
 const REPLAY = process.env['DOYEN_REPLAY'];
@@ -24,21 +18,6 @@ describe.skipIf(REPLAY)('a job under random faults', { timeout: TIMEOUT_MS }, ()
   it('J3: a preemption does not overlap with canceled work', async () => {
     for (const seed of [13_988_543, 13_988_907])
       expect((await runSchedule('devices', seed)).problems).toEqual([]);
-  });
-
-  it.each(MUTANTS)('J4: a schedule fails if $when', async (mutant) => {
-    onTestFinished(() => void vi.restoreAllMocks());
-    const fails = async (seed: number) =>
-      (await runSchedule(mutant.mode, seed)).problems.some((each) => mutant.problem.test(each));
-    for (const seed of searchOrder(mutant.seed, { step: PROFILE_COUNT })) {
-      mutant.apply();
-      const isCaught = await fails(seed);
-      vi.restoreAllMocks();
-      // A schedule that also fails with the rule in place says nothing about the mutant.
-      if (isCaught && !(await fails(seed)))
-        return reportSeed(mutant.when, { recorded: mutant.seed, found: seed });
-    }
-    expect.fail(`The mutant survived ${SEARCHED_SEEDS} schedules.`);
   });
 });
 

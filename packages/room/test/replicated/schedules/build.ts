@@ -2,7 +2,7 @@
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { compileFunction } from 'node:vm';
-import { build } from 'esbuild';
+import { build, type Plugin } from 'esbuild';
 import { applyEdits, type Edit } from '../../../../../test-support/source-edits.ts';
 import type { replicated } from '../../../src/replicated/index.ts';
 
@@ -34,7 +34,7 @@ export async function buildReplicated(edits: readonly Edit[] = []): Promise<Buil
     format: 'cjs',
     conditions: ['doyen-source'],
     define: { 'process.env.NODE_ENV': '"production"' },
-    plugins: [applyEdits(SOURCE, [...ADJUSTABLE_LIMITS, ...edits])],
+    plugins: [editReplicated(edits)],
   });
   const module = { exports: {} as Pick<Build, 'replicated'> };
   const limits = {
@@ -47,6 +47,11 @@ export async function buildReplicated(edits: readonly Edit[] = []): Promise<Buil
   const load = compileFunction(outputFiles[0]?.text ?? '', ['module', 'require', 'testLimits']);
   load(module, createRequire(SOURCE), limits);
   return { replicated: module.exports.replicated, limits };
+}
+
+/** Returns the bundler's plugin for these edits. Throws if one no longer matches the source. */
+export function editReplicated(edits: readonly Edit[]): Plugin {
+  return applyEdits(SOURCE, [...ADJUSTABLE_LIMITS, ...edits]);
 }
 
 const SOURCE = path.join(import.meta.dirname, '../../../src/replicated');
