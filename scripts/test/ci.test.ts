@@ -1,9 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { command } from '../../test-support/programs/command.mjs';
 import { root } from '../../test-support/source.ts';
+import { parseSelection, select } from '../runner/plan.mjs';
+import { SUITES } from '../runner/suites.mjs';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'doyen-ci-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -25,7 +27,7 @@ function fullRun(
   { canInstall = true, first = 'echo 12 passed, 0 failed', lastLines = 1 } = {},
 ) {
   stub('npm', first);
-  stub('newer-npm', `[ "$*" = 'test -- unit isolated io hocuspocus-4' ] || exit 2\n${script}`);
+  stub('newer-npm', script);
   const install = `while [ "$1" != --prefix ]; do shift; done
     mkdir -p "$2/bin" && cp '${folder}/newer-npm' "$2/bin/npm"`;
   stub('micromamba', canInstall ? install : 'exit 1');
@@ -81,6 +83,19 @@ describe.runIf(process.platform === 'linux')('.ci/run', () => {
     ['exit 137', 1, '12 passed, 1 failed'],
   ])('a full run adds the results of the newest Node: %s', async (script, code, last) => {
     expect(await fullRun(script)).toEqual({ code, last });
+  });
+
+  test('a full run leaves out only the extra suites', async () => {
+    const log = path.join(folder, 'arguments');
+    const record = `[ "$1" = test ] && shift 2 && echo "$*" >>'${log}'; echo 1 passed, 0 failed`;
+    await fullRun(record, { first: record });
+
+    const [oldest = [], newest = []] = readFileSync(log, 'utf8')
+      .trim()
+      .split('\n')
+      .map((line) => select(SUITES, parseSelection(line.split(' '))).selected);
+    const ran = [...oldest.filter(({ minNode }) => !minNode), ...newest];
+    expect(new Set(ran)).toEqual(new Set(SUITES.filter(({ tier }) => tier !== 'extra')));
   });
 
   test('a full run repeats the failures of its first part at the end', async () => {
