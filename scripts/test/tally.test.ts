@@ -23,13 +23,16 @@ describe('test totals', () => {
       { fullName: 'e', status: 'pending' },
     ];
     const file = report({
-      testResults: [{ name: 'x', status: 'failed', message: '', assertionResults }],
+      testResults: [
+        { name: 'x', status: 'failed', message: '', assertionResults, startTime: 5, endTime: 12 },
+      ],
     });
     expect(vitestTally(file)).toEqual({
       passed: 1,
       failed: ['b', 'e: did not finish, in x'],
       skipped: ['c', 'd'],
       errors: ['b\n  Wrong\n  at b.ts'],
+      files: [{ file: 'x', durationMs: 7 }],
     });
   });
 
@@ -40,10 +43,11 @@ describe('test totals', () => {
   });
 
   test('counts Playwright results, treating flaky tests as failures', () => {
-    const results = [{ error: { message: '\u001b[31mLate' } }];
+    const results = [{ duration: 2, error: { message: '\u001b[31mLate' } }];
     const spec = (title: string, status: string) => ({ title, tests: [{ status, results }] });
     const inner = { title: 'group', specs: [spec('b', 'flaky'), spec('c', 'skipped')] };
     const file = report({
+      config: { rootDir: 'e2e' },
       errors: [{ message: 'no server' }],
       suites: [{ title: 'f.ts', specs: [spec('a', 'expected')], suites: [inner] }],
     });
@@ -52,6 +56,7 @@ describe('test totals', () => {
       failed: ['no server', 'f.ts › group › b (flaky)'],
       skipped: ['f.ts › group › c'],
       errors: ['f.ts › group › b (flaky)\n  Late'],
+      files: [{ file: path.join('e2e', 'f.ts'), durationMs: 6 }],
     });
   });
 
