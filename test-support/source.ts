@@ -71,11 +71,3 @@ export function place(node: ts.Node): string {
   const { line } = source.getLineAndCharacterOfPosition(node.getStart());
   return `${source.fileName}:${line + 1}`;
 }
-
-/** Counts a node's lines of code. A limit must not discourage blank lines and comments. */
-export function lineCount(node: ts.Node): number {
-  const lines = node.getText().split('\n');
-  return lines.filter((line) => !BLANK_OR_COMMENT.test(line)).length;
-}
-
-const BLANK_OR_COMMENT = /^\s*($|\/\/|\/\*|\*( |\/|$))/;

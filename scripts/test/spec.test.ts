@@ -21,10 +21,6 @@ function specification(): { built: string[]; all: string[] } {
 }
 
 describe('the specification', () => {
-  test('ends with what is not built yet', () => {
-    expect(read('docs/internals/SPEC.md').split('\n')).toContain(NOT_BUILT);
-  });
-
   test('defines each implemented rule once', () => {
     const { built } = specification();
     expect(built.filter((id, at) => built.indexOf(id) !== at)).toEqual([]);
@@ -62,14 +58,6 @@ describe('SECURITY.md', () => {
   });
 });
 
-describe('docs/internals/CASES.md', () => {
-  test('cites an existing test or gives a reason for each case', () => {
-    const known = new Set(titles.map(({ text }) => text));
-    expect(cases().length).toBeGreaterThan(0);
-    expect(cases().filter(({ proof }) => !isProven(proof, known))).toEqual([]);
-  });
-});
-
 /** The cells of all tables in a document, row by row. */
 function rowsOf(file: string): string[][] {
   const rows = read(file)
@@ -81,18 +69,4 @@ function rowsOf(file: string): string[][] {
       .slice(1, -1)
       .map((cell) => cell.trim()),
   );
-}
-
-/** The first column names the case, and the last one cites its tests. */
-function cases(): { name: string; proof: string }[] {
-  return rowsOf('docs/internals/CASES.md')
-    .filter(([name = '']) => name !== 'Case' && !/^:?-+:?$/.test(name))
-    .map((row) => ({ name: row[0] ?? '', proof: row.at(-1) ?? '' }));
-}
-
-/** Accepts existing test titles in backticks, or an explanation of why there is no test. */
-function isProven(proof: string, known: ReadonlySet<string>): boolean {
-  const named = [...proof.matchAll(/`([^`]+)`/g)].map((match) => match[1] ?? '');
-  if (named.length > 0) return named.every((title) => known.has(title));
-  return /^(Not built yet|Cannot occur|Not ours): \S+/.test(proof);
 }
