@@ -40,7 +40,7 @@ const natRules = ({ ports = '', filter = '' }) => `table ip nat {
   chain through { type filter hook forward priority 0; iifname "eth0" ct state new drop; ${filter} }
 }`;
 
-const DOCKER = new URL('../packages/signaling/docker/', import.meta.url);
+const DOCKER = new URL('../../packages/signaling/docker/', import.meta.url);
 const ROUTER = fileURLToPath(new URL('router.py', import.meta.url));
 
 /** Returns the public address of a host, or of its NAT. */
