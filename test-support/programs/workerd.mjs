@@ -2,9 +2,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import path from 'node:path';
 import { superviseGroup } from './command.mjs';
-import { root } from './workspace.mjs';
+
+/** @type {WeakMap<object, Promise<string>>} */
+const bundles = new WeakMap();
 
 /**
  * Builds a worker and serves it. Durable Object storage persists in `folder` across restarts.
@@ -12,7 +15,7 @@ import { root } from './workspace.mjs';
  * @param {object} options
  * @param {string} options.folder
  * @param {Pick<import('esbuild').BuildOptions, 'entryPoints' | 'stdin'>} options.source The
- * worker's source.
+ * worker's source. The same object is bundled only once.
  * @param {Readonly<Record<string, string>>} options.objects Durable Object class names, keyed by
  * binding.
  * @param {Readonly<Record<string, string>>} [options.vars] Variables and secrets for `env`.
@@ -30,15 +33,18 @@ export async function startWorkerd({
   print = (text) => process.stderr.write(text),
 }) {
   mkdirSync(folder, { recursive: true });
-  await bundle(folder, source);
+  const bundling = bundles.get(source) ?? bundle(source);
+  bundles.set(source, bundling);
+  writeFileSync(path.join(folder, 'worker.mjs'), await bundling);
   const config = path.join(folder, 'config.capnp');
   writeFileSync(config, configOf({ folder, objects, vars, address: `${host}:${port}` }));
-  const workerd = path.join(root, 'node_modules/.bin/workerd');
+
+  // The package exports the path of the binary. Its command would start a Node process first.
+  const workerd = createRequire(import.meta.url)('workerd').default;
   const child = spawn(workerd, ['serve', config, '--control-fd=1'], {
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: true,
   });
-  // The launcher's child process would survive if only the launcher were killed.
   const killGroup = superviseGroup(child);
   child.stderr.on('data', (text) => print(String(text)));
   const exited = once(child, 'exit');
@@ -58,22 +64,20 @@ export async function startWorkerd({
   };
 }
 
-/**
- * @param {string} folder
- * @param {Pick<import('esbuild').BuildOptions, 'entryPoints' | 'stdin'>} source
- */
-async function bundle(folder, source) {
+/** @param {Pick<import('esbuild').BuildOptions, 'entryPoints' | 'stdin'>} source */
+async function bundle(source) {
   // Imported lazily, because examples load this module before installing dependencies.
   const { build } = await import('esbuild');
-  await build({
+  const { outputFiles } = await build({
     ...source,
-    outfile: path.join(folder, 'worker.mjs'),
+    write: false,
     bundle: true,
     format: 'esm',
     platform: 'browser',
     conditions: ['doyen-source'],
     external: ['cloudflare:workers', 'node:*'],
   });
+  return outputFiles[0]?.text ?? '';
 }
 
 /**
