@@ -3,11 +3,12 @@
 import files from 'node:fs/promises';
 import path from 'node:path';
 import { createRoomServer } from '@doyen/room/node';
-import pg from 'pg';
 import { optionsOf, probes } from '../server/probes.js';
 
 const { DATABASE_URL, DIRECTORY, INSTANCE_URL, PORT } = process.env;
-const pool = DATABASE_URL && new pg.Pool({ connectionString: DATABASE_URL, idleTimeoutMillis: 0 });
+// Most tests use a folder, and each starts this program at least once.
+const pg = DATABASE_URL && (await import('pg'));
+const pool = pg && new pg.Pool({ connectionString: DATABASE_URL, idleTimeoutMillis: 0 });
 
 /** Awaited before each write. */
 let beforeWrite = () => undefined;
