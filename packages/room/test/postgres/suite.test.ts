@@ -1,7 +1,10 @@
-import { afterAll } from 'vitest';
+// The part of a room server's tests that depends on its storage. Node runs the others in a folder.
+import { afterAll, describe } from 'vitest';
 import { startPostgres } from '../../../../test-support/brokers/postgres.mjs';
 import { prepareProgram } from '../node/process.ts';
-import { describeServer } from '../server/suite.ts';
+import { fullRoomTest } from '../server/load.ts';
+import { startSite } from '../server/site.ts';
+import { storageTests } from '../server/storage.ts';
 import { instanceRestTests } from './rest.ts';
 
 const [start, postgres] = await Promise.all([prepareProgram(), startPostgres()]);
@@ -12,4 +15,10 @@ async function platform() {
   return (port: number, vars: Record<string, string>) => start(port, { ...vars, DATABASE_URL });
 }
 
-describeServer('Node, in PostgreSQL', platform, () => instanceRestTests(platform));
+describe('a room on Node, in PostgreSQL', () => {
+  describe('that has rested', { concurrent: true, timeout: 180_000 }, () => {
+    instanceRestTests(platform);
+  });
+  storageTests((context) => startSite(platform, context));
+  fullRoomTest((context) => startSite(platform, context));
+});

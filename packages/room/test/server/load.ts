@@ -1,11 +1,27 @@
+// These tests keep a core busy, so they run one at a time.
+import { once } from 'node:events';
 import { REPLICATION_CHANNEL, SERVER_ID } from '@doyen/core/internal';
 import { test } from 'vitest';
 import { costlyCall, packedCall, partsOf } from '../fuzz/transfers.ts';
-import { knock, SOON, type StartSite } from './site.ts';
+import { knock, SOON, type StartSite, ticket } from './site.ts';
 
 const MiB = 1024 * 1024;
 
 export function loadTests(start: StartSite): void {
+  test('D7: a flood is cut off', async (context) => {
+    const { expect } = context;
+    const site = await start(context);
+    const ann = await site.visit('ann');
+    const { socket, code } = await site.intrude([ticket({ token: 'eve', user: 'eve' })]);
+    await once(socket, 'message');
+    socket.send(ticket({ id: 'eve', instance: 'eve' }));
+    // On a slow machine, the flood would otherwise be spread over several windows.
+    await site.ask('stopClock');
+    for (let count = 0; count <= 10_000; count++) socket.send('ping');
+    expect(await code).toBe(4429);
+    await ann.actions.add('after');
+  });
+
   test('D33: oversized messages are not parsed, and are reported at a bounded rate', async (context) => {
     const { expect } = context;
     const site = await start(context);
@@ -30,7 +46,9 @@ export function loadTests(start: StartSite): void {
     await eve.code;
     await expect.poll(() => site.ask('errors'), SOON).toHaveLength(4);
   });
+}
 
+export function fullRoomTest(start: StartSite): void {
   test('D23, D33: a full room is filled by the largest calls, and restored from a copy', async (context) => {
     const { expect } = context;
     const site = await start(context);

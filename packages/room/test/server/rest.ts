@@ -8,7 +8,7 @@ export const WITHIN_A_MINUTE = { timeout: 60_000, interval: 100 };
 
 /**
  * Runs `setUp` before the suite's first test, and returns a getter for its result. A room takes
- * about 15 s to rest, and Vitest runs only five tests at a time, so rooms that the tests opened
+ * about 15 s to rest, and Vitest runs only a few tests at a time, so rooms that the tests opened
  * themselves would wait in turn.
  */
 export function prepare<Fixture>(setUp: (lifetime: Lifetime) => Promise<Fixture>): () => Fixture {

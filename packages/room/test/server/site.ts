@@ -103,14 +103,16 @@ export function visitorsOf(port: number, { onTestFinished }: Lifetime) {
   };
 }
 
+/** The first message on a visitor's socket. */
+export const ticket = (fields: object) => JSON.stringify({ v: 1, cluster: 'list', ...fields });
+
 /** Presents a ticket on a raw socket. The `answer` is `greeted`, or the close code. */
 export async function knock(
   site: Pick<Site, 'intrude'>,
   fields: object,
   options?: Parameters<Site['intrude']>[1],
 ) {
-  const ticket = JSON.stringify({ v: 1, cluster: 'list', ...fields });
-  const { socket, code } = await site.intrude([ticket], options);
+  const { socket, code } = await site.intrude([ticket(fields)], options);
   const answer = await Promise.race([code, once(socket, 'message').then(() => 'greeted')]);
   return { socket, code, answer };
 }

@@ -1,25 +1,31 @@
 // What a room's server must do on every platform.
-import { describe } from 'vitest';
+import { describe, vi } from 'vitest';
 import { admissionTests } from './admission.ts';
 import { applicationTests } from './application.ts';
 import { forgeryTests } from './forgery.ts';
-import { loadTests } from './load.ts';
+import { fullRoomTest, loadTests } from './load.ts';
 import { restTests } from './rest.ts';
 import { roomTests } from './rooms.ts';
-import { type Platform, startSite } from './site.ts';
+import { type Platform, type StartSite, startSite } from './site.ts';
+import { storageTests } from './storage.ts';
 
-/**
- * @param moreRestTests - Adds the platform's own tests of rested rooms, so that they share the
- * wait.
- */
-export function describeServer(name: string, platform: Platform, moreRestTests?: () => void): void {
+export function describeServer(name: string, platform: Platform): void {
+  const start: StartSite = (context) => startSite(platform, context);
+  // Most of these tests only wait for one of the server's timeouts.
+  vi.setConfig({ maxConcurrency: 8 });
+
+  // A sequential test waits for all the tests before it, so the groups that have any come last.
   describe(`a room on ${name}`, () => {
-    for (const tests of [roomTests, applicationTests, forgeryTests, admissionTests, loadTests])
-      tests((context) => startSite(platform, context));
+    roomTests(start);
+    applicationTests(start);
+    storageTests(start);
+    forgeryTests(start);
+    admissionTests(start);
+    loadTests(start);
+    fullRoomTest(start);
   });
 
   describe(`a room that has rested on ${name}`, { concurrent: true, timeout: 180_000 }, () => {
-    restTests((context) => startSite(platform, context));
-    moreRestTests?.();
+    restTests(start);
   });
 }
