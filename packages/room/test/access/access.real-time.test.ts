@@ -1,14 +1,14 @@
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, type TestContext, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { startNode } from '../../../signaling/test/hosts/node-host.ts';
 import { exchange, openRoom, watchedSockets } from '../../../webrtc/test/native/room.ts';
 import { createSecret } from '../../src/index.ts';
 import { accessContract } from './access.ts';
 
-describe('on one Node server', () => accessContract(startNode));
+describe.concurrent('on one Node server', () => accessContract(startNode));
 
 /** A server that names its clients in order of arrival, and denies all of them while `isClosed`. */
-async function openGuardedRoom() {
+async function openGuardedRoom({ onTestFinished }: TestContext) {
   const room = await openRoom();
   onTestFinished(() => room.close());
   const door = { isClosed: false, requests: 0 };
@@ -23,10 +23,11 @@ async function openGuardedRoom() {
   return { room, door };
 }
 
-test.each([{}, { secret: createSecret() }])(
+test.concurrent.for([{}, { secret: createSecret() }])(
   'W19a: peers close their link to a removed member that is away (%#)',
-  async (options) => {
-    const { room } = await openGuardedRoom();
+  async (options, context) => {
+    const { expect } = context;
+    const { room } = await openGuardedRoom(context);
     const { sockets, ...watched } = watchedSockets();
     const token = () => (sockets.length === 0 ? 'eve' : new Promise<string>(() => undefined));
     const [ada, eve] = await room.pair(
@@ -42,8 +43,9 @@ test.each([{}, { secret: createSecret() }])(
   },
 );
 
-test("W19a: removing an impostor leaves its victim's link open", async () => {
-  const { room } = await openGuardedRoom();
+test.concurrent("W19a: removing an impostor leaves its victim's link open", async (context) => {
+  const { expect } = context;
+  const { room } = await openGuardedRoom(context);
   const [ada, bob] = await room.pair({ token: () => 'ada' }, { token: () => 'bob' });
   const eve = room.start('b', { token: () => 'eve' });
   await eve.until('discovery', () => eve.recorder.of('discovery').length > 0);
@@ -53,16 +55,18 @@ test("W19a: removing an impostor leaves its victim's link open", async () => {
   expect(ada.recorder.of('linkDown')).toEqual([]);
 });
 
-test('W19b: a node that was never admitted is told of each denial after the first', async () => {
-  const { room, door } = await openGuardedRoom();
+test.concurrent('W19b: a node that was never admitted is told of each denial after the first', async (context) => {
+  const { expect } = context;
+  const { room, door } = await openGuardedRoom(context);
   door.isClosed = true;
   const eve = room.start('eve', { token: () => 'eve' });
   await eve.until('three faults', () => eve.faults.length === 3, 20_000);
   expect(eve.faults).toEqual(['signaling-refused', 'access-denied', 'access-denied']);
 });
 
-test('W19d: without tokens, the server cannot break the links of a private room', async () => {
-  const { room, door } = await openGuardedRoom();
+test.concurrent('W19d: without tokens, the server cannot break the links of a private room', async (context) => {
+  const { expect } = context;
+  const { room, door } = await openGuardedRoom(context);
   const sockets: WebSocket[] = [];
   class PageSocket extends WebSocket {
     constructor(url: string, protocol?: string) {

@@ -1,6 +1,6 @@
 import type { DoyenError } from '@doyen/core';
 import { roomIdOf } from '@doyen/signaling';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { beforeAll, type TestContext, test } from 'vitest';
 import { WebSocket } from 'ws';
 import type { Host } from '../../../signaling/test/hosts/host.ts';
 import { watchedRtc } from '../../../webrtc/test/native/room.ts';
@@ -10,7 +10,7 @@ const SOON = { timeout: 10_000 };
 const EVENTUALLY = { timeout: 40_000 };
 
 /** A member whose next tokens come from `login.script`, and otherwise are `login.token`. */
-async function enter(signaling: string, cluster: string, user: string) {
+async function enter(context: TestContext, signaling: string, cluster: string, user: string) {
   const login = { token: user, script: [] as string[], faults: [] as string[] };
   const { rtc, connections } = watchedRtc();
   const room = await joinRoom({
@@ -24,7 +24,7 @@ async function enter(signaling: string, cluster: string, user: string) {
     actions: { add: (list, item: string) => void list.push(item) },
   });
   room.node.addEventListener('fault', ({ code }) => login.faults.push(code));
-  onTestFinished(() => room.node.leave());
+  context.onTestFinished(() => room.node.leave());
   return Object.assign(room, { login, connections });
 }
 
@@ -36,9 +36,13 @@ export function accessContract(startHost: () => Promise<Host>): void {
     return () => host.close();
   });
 
-  async function openRoom(options: 'named' | 'login') {
+  async function openRoom(context: TestContext, options: 'named' | 'login') {
+    const { expect } = context;
     const [url, cluster] = [await host.serve(options), crypto.randomUUID()];
-    const [eve, ada] = [await enter(url, cluster, 'eve'), await enter(url, cluster, 'ada')];
+    const [eve, ada] = [
+      await enter(context, url, cluster, 'eve'),
+      await enter(context, url, cluster, 'ada'),
+    ];
     await expect.poll(() => ada.node.members.length, SOON).toBe(2);
     await ada.actions.add('before');
     await expect.poll(() => eve.value, SOON).toEqual(['before']);
@@ -46,8 +50,9 @@ export function accessContract(startHost: () => Promise<Host>): void {
     return { eve, ada, remove };
   }
 
-  test('W19: a removed host stops reading, writing and hosting', async () => {
-    const { eve, ada, remove } = await openRoom('named');
+  test.concurrent('W19: a removed host stops reading, writing and hosting', async (context) => {
+    const { expect } = context;
+    const { eve, ada, remove } = await openRoom(context, 'named');
     const errors: (DoyenError | undefined)[] = [];
     eve.node.addEventListener('statechange', ({ error }) => errors.push(error));
     expect(eve.node.leadership.isSelf).toBe(true);
@@ -60,8 +65,9 @@ export function accessContract(startHost: () => Promise<Host>): void {
     expect([eve.value, ada.value, ada.online]).toEqual([['before'], ['before', 'after'], ['ada']]);
   });
 
-  test('W19b: a denied member is cut off, and its calls merge once it is admitted', async () => {
-    const { eve, ada } = await openRoom('login');
+  test.concurrent('W19b: a denied member is cut off, and its calls merge once it is admitted', async (context) => {
+    const { expect } = context;
+    const { eve, ada } = await openRoom(context, 'login');
     eve.login.token = 'stale';
     await expect.poll(() => eve.login.faults, EVENTUALLY).toContain('access-denied');
     await Promise.all([ada.actions.add('ada'), eve.actions.add('eve')]);
@@ -72,8 +78,9 @@ export function accessContract(startHost: () => Promise<Host>): void {
       await expect.poll(() => [...room.value].sort(), EVENTUALLY).toEqual(['ada', 'before', 'eve']);
   }, 120_000);
 
-  test('W19c: a failing login server and one stale token break no link', async () => {
-    const { eve, ada } = await openRoom('login');
+  test.concurrent('W19c: a failing login server and one stale token break no link', async (context) => {
+    const { expect } = context;
+    const { eve, ada } = await openRoom(context, 'login');
     const [link] = eve.connections.slice(-1);
     eve.login.script.push('stale', 'throw', 'offline', 'eve');
     ada.login.script.push('hang', 'stale', 'ada');
