@@ -21,9 +21,12 @@ const ROOM = roomIdOf('process tests');
 const sourceFolder = fileURLToPath(new URL('../src', import.meta.url));
 const children: ChildProcess[] = [];
 let scratch = '';
+/** The path of the bundled command. */
+let command = '';
 
 beforeAll(async () => {
   scratch = await mkdtemp(path.join(tmpdir(), 'doyen-signaling-'));
+  command = await bundleCommand();
 });
 afterEach(() => {
   for (const child of children.splice(0)) child.kill('SIGKILL');
@@ -95,8 +98,7 @@ const BUSY = { timeout: 60_000 };
 
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   test(`S16: the command prints its URL and exits cleanly on ${signal}`, LIMIT, async () => {
-    const file = await bundleCommand();
-    const { child, exited, waitForOutput } = run(file, { PORT: '0', HOST: '127.0.0.1' });
+    const { child, exited, waitForOutput } = run(command, { PORT: '0', HOST: '127.0.0.1' });
     const url = await waitForOutput(/(ws:\S+)/);
     const raw = new RawSocket(`${url}/rooms/${ROOM}`);
     await raw.enter();
@@ -108,8 +110,7 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 }
 
 test('S23: the command takes its origins from the environment', LIMIT, async () => {
-  const file = await bundleCommand();
-  const { waitForOutput } = run(file, {
+  const { waitForOutput } = run(command, {
     PORT: '0',
     ORIGINS: 'https://a.example, https://b.example',
   });
@@ -123,8 +124,7 @@ test(
   'S26: the command serves metrics on a separate port and still exits cleanly',
   LIMIT,
   async () => {
-    const file = await bundleCommand();
-    const { child, exited, waitForOutput } = run(file, { PORT: '0', METRICS_PORT: '0' });
+    const { child, exited, waitForOutput } = run(command, { PORT: '0', METRICS_PORT: '0' });
     const port = await waitForOutput(/metrics on port (\d+) of 127\.0\.0\.1/);
     const url = await waitForOutput(/(ws:\S+)/);
     await new RawSocket(`${url}/rooms/${ROOM}`).enter();
@@ -156,8 +156,7 @@ test.each([
 ])(
   'S16: the command reports an invalid %s without waiting for Redis',
   async (name, value, message) => {
-    const file = await bundleCommand();
-    const { exited, output } = run(file, { REDIS_URL: 'redis://127.0.0.1:1', [name]: value });
+    const { exited, output } = run(command, { REDIS_URL: 'redis://127.0.0.1:1', [name]: value });
     expect(await exited).toBe(1);
     expect(output()).toBe(`doyen-signaling: ${message}\n`);
   },
@@ -173,7 +172,7 @@ test('S16: --port, --host and --origins override the environment', LIMIT, async 
     '--origins',
     'https://a.example,https://b.example',
   ];
-  const { waitForOutput } = run(await bundleCommand(), env, flags);
+  const { waitForOutput } = run(command, env, flags);
   const url = `${await waitForOutput(/(ws:\S+)/)}/rooms/${ROOM}`;
   expect(new URL(url).hostname).toBe('localhost');
   await new RawSocket(url, { headers: { origin: 'https://b.example' } }).enter();
@@ -181,34 +180,33 @@ test('S16: --port, --host and --origins override the environment', LIMIT, async 
 });
 
 test('S16: an invalid --port is reported by name', LIMIT, async () => {
-  const { exited, output } = run(await bundleCommand(), { PORT: '0' }, ['--port=65536']);
+  const { exited, output } = run(command, { PORT: '0' }, ['--port=65536']);
   expect(await exited).toBe(1);
   expect(output()).toBe('doyen-signaling: --port must be 0 to 65535, got "65536"\n');
 });
 
 test('S16: --version prints the package version and exits', LIMIT, async () => {
   const manifest = await readFile(path.join(sourceFolder, '../package.json'), 'utf8');
-  const { exited, output } = run(await bundleCommand(), {}, ['--version']);
+  const { exited, output } = run(command, {}, ['--version']);
   expect(await exited).toBe(0);
   expect(output()).toBe(`${JSON.parse(manifest).version}\n`);
 });
 
 test('S29: LOG=1 prints JSON lines', LIMIT, async () => {
-  const { waitForOutput } = run(await bundleCommand(), { PORT: '0', LOG: '1' });
+  const { waitForOutput } = run(command, { PORT: '0', LOG: '1' });
   const { peer } = await new RawSocket(`${await waitForOutput(/(ws:\S+)/)}/rooms/${ROOM}`).enter();
   const { time, ...event } = JSON.parse(await waitForOutput(/^({.*})$/m));
   expect([Date.parse(time) > 0, event]).toEqual([true, { type: 'joined', peer }]);
 });
 
 test('S16: the command prints help, and exits with 2 on invalid arguments', LIMIT, async () => {
-  const file = await bundleCommand();
-  const help = run(file, {}, ['--help']);
+  const help = run(command, {}, ['--help']);
   expect(await help.exited).toBe(0);
   expect(help.output()).toMatch(
     /^Usage: doyen-signaling .*HOST.*PORT.*ORIGINS.*TRUST_PROXY.*REDIS_URL.*METRICS_PORT/s,
   );
   for (const wrong of ['--prot=80', '--port', '8787']) {
-    const { exited, output } = run(file, { PORT: '0' }, [wrong]);
+    const { exited, output } = run(command, { PORT: '0' }, [wrong]);
     expect(await exited).toBe(2);
     expect(output()).toMatch(/^doyen-signaling: .*(--prot|--port|8787).*Usage: /s);
   }
@@ -218,17 +216,16 @@ test(
   'S5, S13: commands with one REDIS_URL wait for Redis, and share their rooms',
   BUSY,
   async () => {
-    const file = await bundleCommand();
     const socket = path.join(scratch, 'redis.sock');
     const front = createTcpServer((client) => {
       pipeline(client, connect(socket), client, () => undefined);
     });
     await new Promise<void>((resolve) => front.listen(0, '127.0.0.1', resolve));
     const REDIS_URL = `redis://127.0.0.1:${(front.address() as AddressInfo).port}`;
-    const commands = [1, 2].map(() => run(file, { PORT: '0', REDIS_URL }));
+    const commands = [1, 2].map(() => run(command, { PORT: '0', REDIS_URL }));
     await Promise.all(commands.map(({ waitForOutput }) => waitForOutput(/waiting for Redis: /)));
     expect(commands.map(({ output }) => output()).join()).not.toContain('ws:');
-    const impatient = run(file, { REDIS_URL });
+    const impatient = run(command, { REDIS_URL });
     await impatient.waitForOutput(/waiting for Redis: /);
     impatient.child.kill('SIGTERM');
     expect(await impatient.exited).toBe(0);
@@ -238,7 +235,7 @@ test(
     await until(() => hasConverged(clients), 30_000);
     // A command that fails to start exits despite its open Redis connection.
     const PORT = new URL(urls[0] ?? '').port;
-    expect(await run(file, { PORT, REDIS_URL }).exited).toBe(1);
+    expect(await run(command, { PORT, REDIS_URL }).exited).toBe(1);
     for (const client of clients) client.close();
     for (const { child } of commands) child.kill('SIGTERM');
     expect(await Promise.all(commands.map(({ exited }) => exited))).toEqual([0, 0]);
@@ -248,9 +245,8 @@ test(
 );
 
 test('S16: the command explains REDIS_URL errors without printing the password', BUSY, async () => {
-  const file = await bundleCommand();
   for (const REDIS_URL of ['', 'http://user:secret@redis']) {
-    const { exited, output } = run(file, { PORT: '0', REDIS_URL });
+    const { exited, output } = run(command, { PORT: '0', REDIS_URL });
     expect(await exited).toBe(1);
     expect(output()).toBe(
       'doyen-signaling: REDIS_URL must look like redis://host:6379 or rediss://user:password@host:6379\n',
@@ -271,9 +267,10 @@ test("S16: the Dockerfile's command passes its health check", LIMIT, async () =>
   const { port, pathname } = new URL(checked);
   // The exec form avoids a shell, which would not forward SIGTERM.
   expect(dockerfile).toMatch(/^CMD \["doyen-signaling"\]$/m);
-  const file = await bundleCommand();
-  expect(await run(file, {}, ['--help']).waitForOutput(/--port .*\(default: (\d+)\)/)).toBe(port);
-  const free = await run(file, { HOST, PORT: '0' }).waitForOutput(/ws:\/\/0\.0\.0\.0:(\d+)/);
+  expect(await run(command, {}, ['--help']).waitForOutput(/--port .*\(default: (\d+)\)/)).toBe(
+    port,
+  );
+  const free = await run(command, { HOST, PORT: '0' }).waitForOutput(/ws:\/\/0\.0\.0\.0:(\d+)/);
   expect((await fetch(`http://127.0.0.1:${free}${pathname}`)).status).toBe(200);
 });
 
@@ -302,7 +299,6 @@ test('S22: neither a closed client nor a closed server keeps a process alive', L
 });
 
 test('S31: the command rejects bad settings without repeating a credential', BUSY, async () => {
-  const file = await bundleCommand();
   const cases = [
     ['--turn=turn.example', '', /--turn needs the variable TURN_SECRET/],
     ['--turn=https://turn.example', 'hunter2', /--turn must be a host/],
@@ -313,7 +309,7 @@ test('S31: the command rejects bad settings without repeating a credential', BUS
     ['--max-sockets-per-ip=0', '', /--max-sockets-per-ip must be 1 or more/],
   ] as const;
   for (const [flag, TURN_SECRET, message] of cases) {
-    const { exited, output } = run(file, { PORT: '0', TURN_SECRET }, [flag]);
+    const { exited, output } = run(command, { PORT: '0', TURN_SECRET }, [flag]);
     expect(await exited, flag).toBe(1);
     expect(output()).toMatch(message);
     expect(output()).not.toContain('hunter2');
@@ -334,7 +330,7 @@ test.each([
   ],
 ])('S31: the command with %j sends %j, and warns of open TURN', async (args: string[], urls) => {
   const env = { PORT: '0', TURN_SECRET: 'hunter2', LOG: '1' };
-  const { waitForOutput, output } = run(await bundleCommand(), env, args);
+  const { waitForOutput, output } = run(command, env, args);
   const ready = await new RawSocket(`${await waitForOutput(/(ws:\S+)/)}/rooms/${ROOM}`).enter();
   const servers = ready['iceServers'] as IceServer[] | undefined;
   expect(servers?.flatMap((server) => server.urls)).toEqual(urls);
@@ -349,7 +345,7 @@ test.each([
 ])(
   'S33: the command admits $count clients of one address, with $warnings warnings about the proxy',
   async ({ args, count, TRUST_PROXY, warnings }) => {
-    const { waitForOutput, output } = run(await bundleCommand(), { PORT: '0', TRUST_PROXY }, args);
+    const { waitForOutput, output } = run(command, { PORT: '0', TRUST_PROXY }, args);
     const url = await waitForOutput(/(ws:\S+)/);
     const headers = { 'x-forwarded-for': '192.0.2.1' };
     const open = (at: number) =>
@@ -361,7 +357,7 @@ test.each([
 );
 
 test.each([
-  ['the command', () => bundleCommand()],
+  ['the command', async () => command],
   ["the guide's server", () => bundleExample('../../../docs/guide/deployment.md')],
 ])('S33a: %s reports a proxy that sends no address, once', async (_name, bundleServer) => {
   const APP = 'https://app.example';
