@@ -22,12 +22,18 @@ export function once<K extends keyof SignalingEventMap>(
 export async function until(
   condition: () => boolean | Promise<boolean>,
   withinMs = 4_000,
+  intervalMs = 5,
 ): Promise<void> {
   const end = performance.now() + withinMs;
   while (!(await condition())) {
     if (performance.now() > end) throw new Error(`not within ${withinMs} ms: ${condition}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
+    await new Promise((resolve) => setTimeout(resolve, intervalMs));
   }
+}
+
+/** Like `until()`, for a lasting condition that takes an HTTP request to check. */
+export function untilFetched(condition: () => Promise<boolean>, withinMs: number): Promise<void> {
+  return until(condition, withinMs, 200);
 }
 
 function deferred<T>(): {

@@ -9,7 +9,7 @@ import { WebSocket } from 'ws';
 import { connectSignaling, type SignalingClient } from '../../src/internal.ts';
 import type { ClientName } from '../hosts/backplanes.ts';
 import { Broker } from '../hosts/broker.ts';
-import { until } from '../once.ts';
+import { untilFetched } from '../once.ts';
 
 const {
   outputFiles: [PROGRAM],
@@ -97,7 +97,7 @@ export class Deployment {
       const { code, instances } = await instance.readiness();
       return code === 200 && instances === this.instances.length;
     };
-    await until(
+    await untilFetched(
       async () => (await Promise.all(this.instances.map(hasConverged))).every(Boolean),
       20_000,
     );

@@ -3,7 +3,7 @@ import { roomIdOf } from '../../src/index.ts';
 import type { SignalingClient } from '../../src/internal.ts';
 import { hasConverged } from '../converged.ts';
 import type { ClientName } from '../hosts/backplanes.ts';
-import { until } from '../once.ts';
+import { until, untilFetched } from '../once.ts';
 import { Deployment, type Instance } from './deployment.ts';
 
 // These tests kill, pause and restart real brokers and processes. They share nothing and mostly
@@ -38,13 +38,16 @@ const twoAtEach = (deployment: Deployment, name: string): SignalingClient[] =>
     deployment.connect(roomIdOf(name), instance),
   );
 
-describe.each(['redis', 'ioredis', 'nats'] as const)('with the %s client', (client) => {
+describe.concurrent.each(['redis', 'ioredis', 'nats'] as const)('with the %s client', (client) => {
   test.concurrent('S5, S13: instances keep serving during a broker outage, and rooms merge afterward', async (context) => {
     const deployment = await deploy(context, client, 2);
     const rooms = await fill(deployment);
     await deployment.broker.kill();
     const readiness = () => Promise.all(deployment.instances.map((each) => each.readiness()));
-    await until(async () => (await readiness()).every(({ code }) => code === 503), CONVERGE_MS);
+    await untilFetched(
+      async () => (await readiness()).every(({ code }) => code === 503),
+      CONVERGE_MS,
+    );
     expect((await readiness())[0]?.status).toMatch(/^the backplane has been silent for \d+ s/);
     const late = twoAtEach(deployment, 'late');
     await until(() => late.every(({ peers }) => peers.size === 1));
@@ -79,7 +82,7 @@ test.concurrent('S5: a paused instance is dropped, and rejoins when it resumes',
   const rooms = await fill(deployment);
   const [sleeper, other] = deployment.instances as [Instance, Instance];
   await sleeper.signal('SIGSTOP');
-  await until(async () => (await other.readiness()).instances === 1, CONVERGE_MS);
+  await untilFetched(async () => (await other.readiness()).instances === 1, CONVERGE_MS);
   await sleeper.signal('SIGCONT');
   await deployment.agreed();
   await until(() => rooms.every(hasConverged), CONVERGE_MS);

@@ -4,7 +4,7 @@ import { test } from 'vitest';
 import { createSignalingServer } from '../../src/node/server.ts';
 import { CONNECT } from '../hosts/backplanes.ts';
 import { Broker } from '../hosts/broker.ts';
-import { until } from '../once.ts';
+import { untilFetched } from '../once.ts';
 
 test.concurrent.for(['redis', 'ioredis'] as const)(
   'S13: silent %s connections are reported and replaced',
@@ -31,7 +31,10 @@ test.concurrent.for(['redis', 'ioredis'] as const)(
     });
     const { port } = await server.listen();
     const untilStatus = (status: number) =>
-      until(async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).status === status, 20_000);
+      untilFetched(
+        async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).status === status,
+        20_000,
+      );
     await untilStatus(200);
     isMuted = true;
     for (const socket of sockets) socket.unpipe();
