@@ -1,6 +1,6 @@
 // The simulator tests the exact timings. The limits here only rule out waiting for a long timeout.
 import { setTimeout } from 'node:timers/promises';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import {
   Deployment,
   TURN_ADDRESS,
@@ -36,27 +36,37 @@ async function expectTogether(...devices: Device[]): Promise<void> {
 
 describe.runIf(canCreateNamespaces)("the README's code and command", { timeout: 120_000 }, () => {
   let deployment: Deployment;
+  let host: Device;
+  let guest: Device;
 
-  beforeEach(async () => {
+  // Launching a browser costs more than most of these tests, so they share two.
+  beforeAll(async () => {
     deployment = new Deployment();
     await deployment.start();
+    [host, guest] = await Promise.all([deployment.addDevice(), deployment.addDevice()]);
   });
 
-  afterEach(() => deployment.close());
+  beforeEach(async () => {
+    setNats('home', 'home');
+    await Promise.all([host.reset(), guest.reset()]);
+  });
 
-  const addDevices = (host: Nat, guest: Nat) =>
-    Promise.all([deployment.addDevice(host), deployment.addDevice(guest)]);
+  afterAll(() => deployment.close());
+
+  function setNats(ofHost: Nat, ofGuest: Nat): void {
+    deployment.network.setNat(host.host, ofHost);
+    deployment.network.setNat(guest.host, ofGuest);
+  }
+
+  /** Also unlocks when the test ends, so that a failure does not hang the tests after it. */
+  async function lockHost(how: 'frozen' | 'suspended') {
+    const unlock = await host.lock(how);
+    onTestFinished(unlock);
+    return unlock;
+  }
 
   describe('between two homes', () => {
-    let host: Device;
-    let guest: Device;
-
-    beforeEach(async () => {
-      [[host, guest]] = await Promise.all([
-        addDevices('home', 'home'),
-        deployment.startSignaling(),
-      ]);
-    });
+    beforeEach(() => deployment.startSignaling());
 
     it('W15: a seat is sold once and the job runs once, through the default STUN server', async () => {
       await meet(host, guest);
@@ -75,7 +85,7 @@ describe.runIf(canCreateNamespaces)("the README's code and command", { timeout: 
       async (how) => {
         await meet(host, guest);
         await guest.evaluate('startBuying()');
-        const unlock = await host.lock(how);
+        const unlock = await lockHost(how);
         const [longestMs] = await Promise.all([guest.evaluate('stopBuying()'), setTimeout(8_000)]);
         // Waiting for a paused leader would take 14 s.
         expect(longestMs).toBeLessThan(8_000);
@@ -98,7 +108,7 @@ describe.runIf(canCreateNamespaces)("the README's code and command", { timeout: 
 
     it('R24: a guest who opens an invitation is provisional until the host returns', async () => {
       await host.joinRoom();
-      const unlock = await host.lock('suspended');
+      const unlock = await lockHost('suspended');
       await guest.joinRoom();
       expect(await viewOf(guest)).toEqual(WAITING);
       expect(await guest.evaluate('[...statuses]')).not.toContain('connected');
@@ -113,19 +123,19 @@ describe.runIf(canCreateNamespaces)("the README's code and command", { timeout: 
 
   it('W15: an unreachable STUN server does not delay peers behind one NAT', async () => {
     await deployment.startSignaling(['--stun', `stun:${addressOf(254)}`]);
-    const host = await deployment.addDevice();
-    const guest = await deployment.addBrowser(host.host);
+    const neighbor = await deployment.addBrowser(host.host);
+    onTestFinished(() => neighbor.close());
     await host.joinRoom();
     const startMs = performance.now();
-    expect(await guest.joinRoom()).toBe('Seat taken');
+    expect(await neighbor.joinRoom()).toBe('Seat taken');
     // Chromium keeps asking a STUN server for 40 s.
     expect(performance.now() - startMs).toBeLessThan(5_000);
-    expect([...host.log, ...guest.log]).toEqual([]);
+    expect([...host.log, ...neighbor.log]).toEqual([]);
   });
 
   it('S31: with --turn, a symmetric NAT reaches an office that blocks UDP', async () => {
     await deployment.startSignaling(['--turn', TURN_ADDRESS], { TURN_SECRET });
-    const [host, guest] = await addDevices('symmetric', 'office');
+    setNats('symmetric', 'office');
     await meet(host, guest);
     for (const device of [host, guest])
       await expect.poll(() => routesOf(device), EVENTUALLY).toEqual(['TURN']);
@@ -135,13 +145,15 @@ describe.runIf(canCreateNamespaces)("the README's code and command", { timeout: 
 
   it('R24, W12: without TURN, guests who need it are provisional and learn why', async () => {
     await deployment.startSignaling();
-    const host = await deployment.addDevice();
-    const [symmetric, office] = await addDevices('symmetric', 'office');
+    setNats('home', 'symmetric');
+    const symmetric = guest;
+    const office = await deployment.addDevice('office');
+    onTestFinished(() => office.close());
     await host.joinRoom();
     await Promise.all([symmetric.joinRoom(), office.joinRoom()]);
-    for (const guest of [symmetric, office]) {
-      await expect.poll(() => viewOf(guest), EVENTUALLY).toEqual({ ...WAITING, unreachable: 2 });
-      expect(await guest.evaluate('[...statuses]')).not.toContain('connected');
+    for (const device of [symmetric, office]) {
+      await expect.poll(() => viewOf(device), EVENTUALLY).toEqual({ ...WAITING, unreachable: 2 });
+      expect(await device.evaluate('[...statuses]')).not.toContain('connected');
     }
     expect(symmetric.log).toContainEqual(
       expect.stringMatching(/peer-unreachable.*no direct route.*--turn/),
@@ -155,7 +167,7 @@ describe.runIf(canCreateNamespaces)("the README's code and command", { timeout: 
     await deployment.startSignaling(['--turn', TURN_ADDRESS], {
       TURN_SECRET: 'not-what-coturn-has',
     });
-    const [host, guest] = await addDevices('home', 'symmetric');
+    setNats('home', 'symmetric');
     await host.joinRoom();
     await guest.evaluate(`void import('/room.js')`);
     await expect
@@ -172,7 +184,7 @@ describe.runIf(canCreateNamespaces)("the README's code and command", { timeout: 
     onTestFinished(() => site.close());
     site.startSignaling({ origins: '*', turn });
     deployment.signaling = site.signaling;
-    const [host, guest] = await addDevices('symmetric', 'symmetric');
+    setNats('symmetric', 'symmetric');
     await meet(host, guest);
     await setTimeout(turn.lifetimeMs + 2_000);
 
