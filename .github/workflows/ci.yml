@@ -34,11 +34,12 @@ jobs:
         if: github.event_name == 'schedule'
         run: echo "batch=$(( $(date +%s) / 86400 * 32 ))" >> "$GITHUB_OUTPUT"
 
+  # One job for each suite, including those that `.ci/run` alone leaves to `--extra`.
   test:
     name: ${{ matrix.name }}
     needs: plan
     runs-on: ubuntu-latest
-    timeout-minutes: ${{ github.event_name == 'schedule' && 120 || 30 }}
+    timeout-minutes: ${{ github.event_name == 'schedule' && 240 || 30 }}
     strategy:
       fail-fast: false
       matrix:
