@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import puppeteer, { type Browser, type Page } from 'puppeteer-core';
@@ -83,6 +83,9 @@ export async function launch(): Promise<TestBrowser> {
   const browser = await puppeteer.connect({
     browserWSEndpoint: `${endpoint}/session`,
     protocol: 'webDriverBiDi',
+    // Otherwise Firefox resizes every new tab, and sends the driver a copy of every request.
+    defaultViewport: null,
+    networkEnabled: false,
   });
   return new Firefox({ group, browser, profile });
 }
@@ -92,6 +95,9 @@ async function startFirefox(profile: string, arg: string): Promise<ProcessGroup>
     ([name, value]) => `user_pref(${JSON.stringify(name)}, ${JSON.stringify(value)});\n`,
   );
   await writeFile(path.join(profile, 'user.js'), lines.join(''));
+  await mkdir(path.join(profile, 'chrome'), { recursive: true });
+  await writeFile(path.join(profile, 'chrome', 'userChrome.css'), HIDE_TOOLBARS);
+
   const file = process.env['DOYEN_FIREFOX'] ?? 'firefox-esr';
   return new ProcessGroup(file, [
     '--headless',
@@ -103,18 +109,39 @@ async function startFirefox(profile: string, arg: string): Promise<ProcessGroup>
   ]);
 }
 
-/** Disables first-run pages, background downloads and animations, which slow down tests. */
+/** Even without a screen, Firefox lays out and draws its toolbars whenever a tab changes. */
+const HIDE_TOOLBARS = '#navigator-toolbox, #statuspanel { display: none !important; }';
+
+/** Disables first-run pages, background work and animations, which slow down tests. */
 const PREFERENCES = {
   'app.normandy.enabled': false,
   'browser.aboutwelcome.enabled': false,
+  'browser.backup.enabled': false,
+  'browser.chrome.site_icons': false,
+  'browser.ml.enable': false,
   'browser.newtab.preload': false,
+  'browser.newtabpage.activity-stream.testing.shouldInitializeFeeds': false,
   'browser.newtabpage.enabled': false,
-  'browser.startup.page': 0,
+  'browser.pagethumbnails.capturing_disabled': true,
+  'browser.region.update.enabled': false,
+  'browser.safebrowsing.malware.enabled': false,
+  'browser.safebrowsing.phishing.enabled': false,
   'browser.shell.checkDefaultBrowser': false,
   'browser.startup.homepage_override.mstone': 'ignore',
+  'browser.startup.page': 0,
+  'browser.tabs.remote.separatePrivilegedContentProcess': false,
+  'browser.translations.enable': false,
+  'datareporting.healthreport.uploadEnabled': false,
   'datareporting.policy.dataSubmissionEnabled': false,
   'dom.ipc.processPrelaunch.enabled': false,
+  'extensions.webcompat.enable_interventions': false,
+  'extensions.webcompat.enable_shims': false,
   'layout.frame_rate': 4,
+  'network.captive-portal-service.enabled': false,
+  'network.connectivity-service.enabled': false,
+  'places.history.enabled': false,
+  'reader.parse-on-load.enabled': false,
   'services.settings.server': 'data:,',
+  'toolkit.legacyUserProfileCustomizations.stylesheets': true,
   'ui.prefersReducedMotion': 1,
 };
