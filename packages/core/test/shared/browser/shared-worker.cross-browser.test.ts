@@ -97,15 +97,21 @@ async function bundle(contents: string, { chat = CHAT, prelude = '' }: Variant =
   return outputFiles[0]?.text;
 }
 
+const DEFAULT_SCRIPTS = {
+  '/main.js': await bundle(MAIN),
+  '/chat.worker.ts': await bundle(recipe('chat.worker.ts')),
+  '/nested.js': await bundle(NESTED),
+};
+
 /**
  * Serves the guide's recipe and an echo server on a new origin. A `worker` of `null` is missing.
  */
 async function serve({ page, worker }: { page?: Variant; worker?: Variant | null }) {
-  const scripts: Record<string, string | undefined> = {
-    '/main.js': await bundle(MAIN, page),
-    '/chat.worker.ts': worker === null ? undefined : await bundle(recipe('chat.worker.ts'), worker),
-    '/nested.js': await bundle(NESTED),
-  };
+  const scripts: Record<string, string | undefined> = { ...DEFAULT_SCRIPTS };
+  if (page) scripts['/main.js'] = await bundle(MAIN, page);
+  if (worker) scripts['/chat.worker.ts'] = await bundle(recipe('chat.worker.ts'), worker);
+  if (worker === null) scripts['/chat.worker.ts'] = undefined;
+
   const terms: string[] = [];
   const requests = new Set<string>();
   const workerGate = withResolvers<void>();

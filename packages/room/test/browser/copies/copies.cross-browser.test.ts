@@ -10,7 +10,7 @@ import {
   EVENTUALLY,
 } from '../../../../../test-support/browsers/chromium-fixture.ts';
 import * as firefox from '../../../../../test-support/browsers/firefox.ts';
-import { openSite, type Site } from '../../../../../test-support/site.ts';
+import { bundleApp, Site } from '../../../../../test-support/site.ts';
 import type { CopiesPage, Report, RoomOptions } from './page.ts';
 
 declare const page: CopiesPage;
@@ -24,11 +24,15 @@ const valueIn = (tab: TestTab) => tab.evaluate(() => page.value());
 const faultsIn = (tab: TestTab) => tab.evaluate(() => page.faults());
 const databasesIn = (tab: TestTab) => tab.evaluate(() => page.databases());
 
+let reports: Report[];
+const app = await bundleApp(new URL('page.ts', import.meta.url), {
+  onPost: (body) => reports.push(body as Report),
+});
+
 describe.runIf(process.platform === 'linux')('saved copies', { timeout: 120_000 }, () => {
   const cluster = 'room';
   let browsers: Record<Name, TestBrowser>;
   let site: Site;
-  let reports: Report[];
 
   beforeAll(async () => {
     browsers = { Chromium: await chromium.launch(), Firefox: await firefox.launch() };
@@ -38,8 +42,7 @@ describe.runIf(process.platform === 'linux')('saved copies', { timeout: 120_000 
   // A new origin has empty storage.
   beforeEach(async () => {
     reports = [];
-    const onPost = (body: unknown) => reports.push(body as Report);
-    site = await openSite(new URL('page.ts', import.meta.url), { onPost });
+    site = await Site.listen(app);
     site.startSignaling();
   });
 
