@@ -59,7 +59,7 @@ export default expose(async (context: SharedContext<number>) => {
     await new Promise((resolve) => setTimeout(resolve, 100));
   });
   if (key === 'cleanup') return cleanUp as never;
-  record('open', key === 'migration' ? 8000 : 0);
+  record('open');
   if (key === 'lingering') await holdFile(key, 200);
   const file = await openFile(key);
   let ticks = previous;

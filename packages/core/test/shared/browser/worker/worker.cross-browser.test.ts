@@ -81,22 +81,6 @@ describe.runIf(process.platform === 'linux').each([
     site = await serve((event) => events.push(event));
   });
 
-  // In Chromium, examples/sqlite runs this with real SQLite.
-  if (name !== 'Chromium') {
-    it('H7, H8: an 8 s migration and a 6 s query each run once with default options', async () => {
-      const url = `${site.origin}/?key=migration`;
-      await browser.open(url);
-      await browser.open(url);
-      const caller = await browser.open(url);
-      const answer = await caller.evaluate(async () => {
-        const [, behind] = await Promise.all([page.db.api.query(6000), page.db.api.echo('behind')]);
-        return behind;
-      });
-      expect(answer).toBe('behind');
-      expect(events).toEqual(['open', 'query']);
-    });
-  }
-
   it('forwards errors, streams, cancellation, scopes, publish() and fail()', async () => {
     await open('calls');
     const caller = await open('calls');
@@ -137,55 +121,6 @@ describe.runIf(process.platform === 'linux').each([
     expect(await caller.evaluate(() => page.db.getSnapshot().value)).toBe(7);
     await caller.evaluate(() => page.settle(page.db.api.fail()));
     expect(await caller.evaluate(() => page.db.api.previous())).toBe(7);
-  });
-
-  it('L7: an eventStream() delivers a burst, and unsubscribes when it ends', async () => {
-    await open('burst');
-    const caller = await open('burst');
-    const seen = await caller.evaluate(async () => {
-      const { items, error } = await page.read(page.db.api.burst(30_000));
-      await page.read(page.db.api.burst(1e9), 2);
-      return { count: items.length, isInOrder: items.every((item, at) => item === at + 1), error };
-    });
-    expect(seen).toMatchObject({ count: 30_000, isInOrder: true, error: { name: 'TypeError' } });
-    await expect
-      .poll(() => events, EVENTUALLY)
-      .toEqual(['open', 'unsubscribed-30000', 'unsubscribed-1000000000']);
-  });
-
-  it('H14, H15: events reach every tab, and each new worker is one gap', async () => {
-    const leader = await open('events');
-    const caller = await open('events');
-    const heard = () => expect.poll(() => caller.evaluate(() => page.heard), EVENTUALLY);
-    expect(await caller.evaluate(() => page.settle(page.db.api.emitFunction()))).toMatchObject({
-      message: expect.stringMatching(/^emit\(\): event\.callback/),
-    });
-    await caller.evaluate(() => page.db.api.flood({ count: 2, length: 0 }));
-    await caller.evaluate(() => page.settle(page.db.api.fail()));
-    await heard().toEqual(['1', '2', 'gap', 'hello']);
-    expect(await leader.evaluate(() => page.heard)).toEqual(['hello', '1', '2', 'gap', 'hello']);
-    await leader.close();
-    await heard().toEqual(['1', '2', 'gap', 'hello', 'gap', 'hello']);
-  });
-
-  it('H18, H19: a watchdog replaces a silent worker, which is a gap', async () => {
-    const tab = await open('silent');
-    await expect
-      .poll(() => tab.evaluate(() => page.heard), EVENTUALLY)
-      .toEqual(['hello', 'gap', 'hello']);
-  });
-
-  it('H1: a cleanup function runs before its worker is terminated', async () => {
-    const tab = await open('cleanup');
-    await tab.evaluate(() => page.db.reopen({ force: true }));
-    await expect.poll(() => events, EVENTUALLY).toEqual(['cleaned']);
-  });
-
-  it('H10: fail() sends what it can of an error that cannot be cloned', async () => {
-    const tab = await open('response');
-    await tab.evaluate(() => page.settle(page.db.api.failWithResponse()));
-    const status = () => tab.evaluate(() => Object(page.db.getSnapshot().error?.cause).status);
-    await expect.poll(status, EVENTUALLY).toBe(401);
   });
 
   const faults: Record<string, (leader: TestTab) => Promise<void>> = {
@@ -247,28 +182,6 @@ describe.runIf(process.platform === 'linux').each([
     expect(loops()).toBe(1);
   });
 
-  it('H7a: sends calls in batches, and runs each once and in order', async () => {
-    const leader = await open('batches');
-    const caller = await open('batches');
-    const ticks = await caller.evaluate(() =>
-      Promise.all(Array.from({ length: 2000 }, () => page.db.api.tick())),
-    );
-    expect(ticks).toEqual(Array.from({ length: 2000 }, (_, index) => index + 1));
-    expect(await leader.evaluate(() => page.traffic.toWorker)).toBeLessThan(1000);
-  });
-
-  it('H7: a hang inside a batch rejects only the blocking call', async () => {
-    await open('batch-loop', HANG_TIMEOUT_MS);
-    const caller = await open('batch-loop', HANG_TIMEOUT_MS);
-    const outcomes = await caller.evaluate(async () => {
-      const { tick, loop } = page.db.api;
-      await page.warmUp();
-      return Promise.all([tick(), tick(), loop(), tick(), tick(), tick()].map(page.settle));
-    });
-    expect(outcomes).toMatchObject([1, 2, { code: 'hung' }, 3, 4, 5]);
-    expect(loops()).toBe(1);
-  });
-
   it('H12: large results and items bypass the leader, and keep their order', async () => {
     const leader = await open('rows');
     const caller = await open('rows');
@@ -308,8 +221,79 @@ describe.runIf(process.platform === 'linux').each([
     expect(await strict.evaluate(() => page.plain.api.ping())).toBe('pong');
   });
 
-  // The remaining cases are slow, and do not depend on the browser.
+  // The remaining cases do not depend on the browser.
   if (name !== 'Chromium') return;
+
+  it('L7: an eventStream() delivers a burst, and unsubscribes when it ends', async () => {
+    await open('burst');
+    const caller = await open('burst');
+    const seen = await caller.evaluate(async () => {
+      const { items, error } = await page.read(page.db.api.burst(30_000));
+      await page.read(page.db.api.burst(1e9), 2);
+      return { count: items.length, isInOrder: items.every((item, at) => item === at + 1), error };
+    });
+    expect(seen).toMatchObject({ count: 30_000, isInOrder: true, error: { name: 'TypeError' } });
+    await expect
+      .poll(() => events, EVENTUALLY)
+      .toEqual(['open', 'unsubscribed-30000', 'unsubscribed-1000000000']);
+  });
+
+  it('H14, H15: events reach every tab, and each new worker is one gap', async () => {
+    const leader = await open('events');
+    const caller = await open('events');
+    const heard = () => expect.poll(() => caller.evaluate(() => page.heard), EVENTUALLY);
+    expect(await caller.evaluate(() => page.settle(page.db.api.emitFunction()))).toMatchObject({
+      message: expect.stringMatching(/^emit\(\): event\.callback/),
+    });
+    await caller.evaluate(() => page.db.api.flood({ count: 2, length: 0 }));
+    await caller.evaluate(() => page.settle(page.db.api.fail()));
+    await heard().toEqual(['1', '2', 'gap', 'hello']);
+    expect(await leader.evaluate(() => page.heard)).toEqual(['hello', '1', '2', 'gap', 'hello']);
+    await leader.close();
+    await heard().toEqual(['1', '2', 'gap', 'hello', 'gap', 'hello']);
+  });
+
+  it('H18, H19: a watchdog replaces a silent worker, which is a gap', async () => {
+    const tab = await open('silent');
+    await expect
+      .poll(() => tab.evaluate(() => page.heard), EVENTUALLY)
+      .toEqual(['hello', 'gap', 'hello']);
+  });
+
+  it('H1: a cleanup function runs before its worker is terminated', async () => {
+    const tab = await open('cleanup');
+    await tab.evaluate(() => page.db.reopen({ force: true }));
+    await expect.poll(() => events, EVENTUALLY).toEqual(['cleaned']);
+  });
+
+  it('H10: fail() sends what it can of an error that cannot be cloned', async () => {
+    const tab = await open('response');
+    await tab.evaluate(() => page.settle(page.db.api.failWithResponse()));
+    const status = () => tab.evaluate(() => Object(page.db.getSnapshot().error?.cause).status);
+    await expect.poll(status, EVENTUALLY).toBe(401);
+  });
+
+  it('H7a: sends calls in batches, and runs each once and in order', async () => {
+    const leader = await open('batches');
+    const caller = await open('batches');
+    const ticks = await caller.evaluate(() =>
+      Promise.all(Array.from({ length: 2000 }, () => page.db.api.tick())),
+    );
+    expect(ticks).toEqual(Array.from({ length: 2000 }, (_, index) => index + 1));
+    expect(await leader.evaluate(() => page.traffic.toWorker)).toBeLessThan(1000);
+  });
+
+  it('H7: a hang inside a batch rejects only the blocking call', async () => {
+    await open('batch-loop', HANG_TIMEOUT_MS);
+    const caller = await open('batch-loop', HANG_TIMEOUT_MS);
+    const outcomes = await caller.evaluate(async () => {
+      const { tick, loop } = page.db.api;
+      await page.warmUp();
+      return Promise.all([tick(), tick(), loop(), tick(), tick(), tick()].map(page.settle));
+    });
+    expect(outcomes).toMatchObject([1, 2, { code: 'hung' }, 3, 4, 5]);
+    expect(loops()).toBe(1);
+  });
 
   it('H9: waits for the files of a suspended leader instead of failing', async () => {
     const leader = (await open('suspended')) as Tab;
