@@ -202,6 +202,82 @@ describe.runIf(process.platform === 'linux').each([
     await expect.poll(() => sockets.size, EVENTUALLY).toBe(0);
   });
 
+  it('H13: disconnects when the last tab that needs the resource closes', async () => {
+    const { first, open, expectTerms, sockets } = await start();
+    await expectTerms('tab', 'worker');
+    // This tab keeps the worker alive.
+    await (await open()).evaluate(() => logOut.onclick());
+    await first.close();
+    await expect.poll(() => sockets.size, EVENTUALLY).toBe(0);
+  });
+
+  it('H13a: a tab replaces a hung worker, and keeps leading when that recovers', async () => {
+    const { first, expectTerms, sockets, hangGate } = await start();
+    await expectTerms('tab', 'worker');
+    await expectEcho(first);
+    await runInWorker(first, "x = new XMLHttpRequest(); x.open('GET', '/hang', false); x.send();");
+    await expectTerms('tab', 'worker', 'tab');
+    await expectEcho(first);
+    hangGate.resolve();
+    // The worker closes its socket when it recovers.
+    await expect.poll(() => sockets.size, EVENTUALLY).toBe(1);
+    await expectEcho(first);
+    expect(await view(first)).toMatchObject({ isLeader: true });
+    await expectTerms('tab', 'worker', 'tab');
+  });
+
+  it('H13a: a tab replaces a worker that ends, until a new page starts another', async () => {
+    const { url, first, expectTerms } = await start();
+    await expectTerms('tab', 'worker');
+    await runInWorker(first, 'close()');
+    await expectTerms('tab', 'worker', 'tab');
+    await expectEcho(first);
+    await browser.open(url);
+    await expectTerms('tab', 'worker', 'tab', 'worker');
+  });
+
+  it('H13a: an inWorker() resource works whether or not the worker can start one', async () => {
+    const variant = { chat: IN_WORKER };
+    const { first, open, terms, requests } = await start({ page: variant, worker: variant });
+    // In a SharedWorker, `new Worker()` throws in Chromium. In Firefox it usually returns, but on a
+    // busy machine it sometimes deadlocks. The worker keeps leading if, and only if, it returns.
+    const expectTerms = () =>
+      vi.waitFor(() => {
+        const handback = requests.has('/created?worker') ? [] : ['tab'];
+        expect(terms).toEqual(['tab', 'worker', ...handback]);
+      }, EVENTUALLY);
+    await expectTerms();
+    await open();
+    await expectTerms();
+    expect(await first.evaluate(() => statuses)).not.toContain('error');
+  });
+
+  const unusableWorkers: Record<string, Parameters<typeof serve>[0]> = {
+    'fails to load': { worker: null },
+    'throws while loading': { worker: { prelude: 'throw new Error("Broken");' } },
+    // These do not depend on the browser.
+    ...(name === 'Chromium' && {
+      'has an older version': { page: { chat: withOptions('version: 1') } },
+      'is not supported': { page: { prelude: 'delete globalThis.SharedWorker;' } },
+    }),
+  };
+
+  it.each(Object.entries(unusableWorkers))(
+    'H13: tabs lead as usual if the worker %s',
+    async (_, variants) => {
+      const { first, open, expectTerms } = await start(variants);
+      const second = await open();
+      await expectTerms('tab');
+      await first.close();
+      await expectTerms('tab', 'tab');
+      await expectEcho(second);
+      expect(await second.evaluate(() => statuses)).not.toContain('error');
+    },
+  );
+
+  // The remaining cases do not depend on the browser, or need features of Chromium.
+  if (name !== 'Chromium') return;
+
   it('H20: the worker takes over a topic, and keeps it when a tab closes', async () => {
     const withTopics = CHAT.replace('publish, fail', 'onTopic, publish, fail').replace(
       'socket.onclose',
@@ -246,40 +322,6 @@ describe.runIf(process.platform === 'linux').each([
       await expect.poll(() => tab.evaluate(() => heard), EVENTUALLY).toEqual(['news', 'news']);
   });
 
-  it('H13: disconnects when the last tab that needs the resource closes', async () => {
-    const { first, open, expectTerms, sockets } = await start();
-    await expectTerms('tab', 'worker');
-    // This tab keeps the worker alive.
-    await (await open()).evaluate(() => logOut.onclick());
-    await first.close();
-    await expect.poll(() => sockets.size, EVENTUALLY).toBe(0);
-  });
-
-  it('H13a: a tab replaces a hung worker, and keeps leading when that recovers', async () => {
-    const { first, expectTerms, sockets, hangGate } = await start();
-    await expectTerms('tab', 'worker');
-    await expectEcho(first);
-    await runInWorker(first, "x = new XMLHttpRequest(); x.open('GET', '/hang', false); x.send();");
-    await expectTerms('tab', 'worker', 'tab');
-    await expectEcho(first);
-    hangGate.resolve();
-    // The worker closes its socket when it recovers.
-    await expect.poll(() => sockets.size, EVENTUALLY).toBe(1);
-    await expectEcho(first);
-    expect(await view(first)).toMatchObject({ isLeader: true });
-    await expectTerms('tab', 'worker', 'tab');
-  });
-
-  it('H13a: a tab replaces a worker that ends, until a new page starts another', async () => {
-    const { url, first, expectTerms } = await start();
-    await expectTerms('tab', 'worker');
-    await runInWorker(first, 'close()');
-    await expectTerms('tab', 'worker', 'tab');
-    await expectEcho(first);
-    await browser.open(url);
-    await expectTerms('tab', 'worker', 'tab', 'worker');
-  });
-
   it('H13a: a worker whose factory throws gets one term, and no tab shows an error', async () => {
     const worker = { prelude: 'globalThis.isBroken = true;' };
     const { first, open, expectTerms } = await start({ worker });
@@ -288,39 +330,6 @@ describe.runIf(process.platform === 'linux').each([
     await expectTerms('tab', 'worker', 'tab');
     expect(await first.evaluate(() => statuses)).not.toContain('error');
   });
-
-  it('H13a: an inWorker() resource works whether or not the worker can start one', async () => {
-    const variant = { chat: IN_WORKER };
-    const { first, open, terms, requests } = await start({ page: variant, worker: variant });
-    // In a SharedWorker, `new Worker()` throws in Chromium. In Firefox it usually returns, but on a
-    // busy machine it sometimes deadlocks. The worker keeps leading if, and only if, it returns.
-    const expectTerms = () =>
-      vi.waitFor(() => {
-        const handback = requests.has('/created?worker') ? [] : ['tab'];
-        expect(terms).toEqual(['tab', 'worker', ...handback]);
-      }, EVENTUALLY);
-    await expectTerms();
-    await open();
-    await expectTerms();
-    expect(await first.evaluate(() => statuses)).not.toContain('error');
-  });
-
-  it.each([
-    ['has an older version', { page: { chat: withOptions('version: 1') } }],
-    ['fails to load', { worker: null }],
-    ['throws while loading', { worker: { prelude: 'throw new Error("Broken");' } }],
-    ['is not supported', { page: { prelude: 'delete globalThis.SharedWorker;' } }],
-  ])('H13: tabs lead as usual if the worker %s', async (_, variants) => {
-    const { first, open, expectTerms } = await start(variants);
-    const second = await open();
-    await expectTerms('tab');
-    await first.close();
-    await expectTerms('tab', 'tab');
-    await expectEcho(second);
-    expect(await second.evaluate(() => statuses)).not.toContain('error');
-  });
-
-  if (name !== 'Chromium') return;
 
   it('H13: stays connected while the only tab reloads', async () => {
     // A busy machine can take longer than the default second to load a page.

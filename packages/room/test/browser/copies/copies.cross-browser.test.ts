@@ -88,30 +88,6 @@ describe.runIf(process.platform === 'linux')('saved copies', { timeout: 120_000 
   });
 
   describe.each(NAMES)('in %s', (name) => {
-    it('R27, R28: rooms with different secrets stay apart, and unused ones expire', async () => {
-      const [one, two] = [createSecret(), createSecret()];
-      const tab = await browsers[name].open(site.origin);
-      await join(tab, { cluster, secret: one });
-      await add(tab, 'one');
-      expect(await reload(tab, { cluster })).toEqual([]);
-      // A page that ends in the middle of its first write can leave an empty database that is not
-      // listed.
-      await tab.evaluate(() => page.fail());
-      expect(await reload(tab, { cluster, secret: two })).toEqual([]);
-      await add(tab, 'two');
-      expect(await reload(tab, { cluster, secret: one, hoursLater: 20 * 24 })).toEqual(['one']);
-      await add(tab, 'again');
-      // One for each room, and their index.
-      expect(await databasesIn(tab)).toHaveLength(4);
-      await reload(tab, { cluster, secret: one, hoursLater: 31 * 24 });
-      await expect.poll(() => databasesIn(tab), EVENTUALLY).toHaveLength(3);
-      expect(await valueIn(tab)).toEqual(['one', 'again']);
-      expect(await reload(tab, { cluster, secret: two, hoursLater: 365 * 24 })).toEqual(['two']);
-      expect(await reload(tab, { cluster, hoursLater: 365 * 24 })).toEqual([]);
-      await add(tab, 'public');
-      expect(await reload(tab, { cluster, secret: createSecret() })).toEqual([]);
-    });
-
     it('R26: forget() and persist: false leave no database, and a sibling carries on', async () => {
       const tab = await browsers[name].open(site.origin);
       const sibling = await browsers[name].open(site.origin);
@@ -165,6 +141,30 @@ describe.runIf(process.platform === 'linux')('saved copies', { timeout: 120_000 
       const added = reports.flatMap((report) => ('added' in report ? report.added : []));
       expect(read()?.slice(0, added.length)).toEqual(added);
     });
+  });
+
+  it('R27, R28: rooms with different secrets stay apart, and unused ones expire', async () => {
+    const [one, two] = [createSecret(), createSecret()];
+    const tab = await browsers.Chromium.open(site.origin);
+    await join(tab, { cluster, secret: one });
+    await add(tab, 'one');
+    expect(await reload(tab, { cluster })).toEqual([]);
+    // A page that ends in the middle of its first write can leave an empty database that is not
+    // listed.
+    await tab.evaluate(() => page.fail());
+    expect(await reload(tab, { cluster, secret: two })).toEqual([]);
+    await add(tab, 'two');
+    expect(await reload(tab, { cluster, secret: one, hoursLater: 20 * 24 })).toEqual(['one']);
+    await add(tab, 'again');
+    // One for each room, and their index.
+    expect(await databasesIn(tab)).toHaveLength(4);
+    await reload(tab, { cluster, secret: one, hoursLater: 31 * 24 });
+    await expect.poll(() => databasesIn(tab), EVENTUALLY).toHaveLength(3);
+    expect(await valueIn(tab)).toEqual(['one', 'again']);
+    expect(await reload(tab, { cluster, secret: two, hoursLater: 365 * 24 })).toEqual(['two']);
+    expect(await reload(tab, { cluster, hoursLater: 365 * 24 })).toEqual([]);
+    await add(tab, 'public');
+    expect(await reload(tab, { cluster, secret: createSecret() })).toEqual([]);
   });
 
   it('R29: reports full, evicted and corrupt storage, and saves again afterward', async () => {

@@ -16,8 +16,6 @@ declare const orders: { getSnapshot(): { isLeader: boolean } };
 const EVENTUALLY = { timeout: 30_000 };
 /** A tab counts as live once it has received this many new orders. */
 const NEW_ORDERS = 10;
-/** Failover takes about 3.5 s. The rest is margin for a busy machine. */
-const SPIN_MS = 8000;
 const ROLES = ['leader', 'follower'] as const;
 
 const snippet = readSnippet('README.md', "sharedFeed('orders'");
@@ -70,36 +68,6 @@ describe.runIf(process.platform === 'linux').each([
     await expectSettled(survivors);
   });
 
-  it('H21: the leader hangs, and catches up afterward', async () => {
-    const tabs = await open(3);
-    const [leader, others] = await pick('leader', tabs);
-
-    const resume = isChromium ? await (leader as Tab).stopAtBreakpoint() : spin(leader);
-    await pick('leader', others);
-    await expectLive(others);
-
-    await resume();
-    await expectSettled(tabs);
-  });
-
-  // Firefox never freezes a tab.
-  if (isChromium) {
-    it('H21: a leader and then a follower freeze, and catch up when they thaw', async () => {
-      const tabs = (await open(3)) as Tab[];
-
-      for (const role of ROLES) {
-        await tabs[0]?.hide();
-        const [tab, others] = await pick(role, tabs);
-        await tab.freeze();
-        await expectLive(others);
-
-        await tab.thaw();
-        expect(await tab.evaluate(() => record.lifecycle.splice(0))).toEqual(['freeze']);
-        await expectSettled(tabs);
-      }
-    });
-  }
-
   // Firefox does not keep these pages in its back/forward cache (B2).
   const outcome = isChromium ? 'restored from the back/forward cache' : 'reloaded';
   it(`H21: a leader and then a follower navigate away, and are ${outcome}`, async () => {
@@ -115,6 +83,46 @@ describe.runIf(process.platform === 'linux').each([
       const lifecycle = await tab.evaluate(() => record.lifecycle.splice(0));
       expect(lifecycle.includes('restore'), role).toBe(isChromium);
     }
+  });
+
+  it('H21: every tab loads one new snapshot after site data is cleared', async () => {
+    const tabs = await open(3);
+
+    await tabs[0]?.evaluate(async () => void (await fetch('/logout')));
+    for (const tab of tabs) {
+      await expect.poll(() => tab.evaluate(() => record.lists.length), EVENTUALLY).toBe(2);
+    }
+    await expectSettled(tabs, [false, true]);
+  });
+
+  // Firefox never freezes a tab, and the other cases do not depend on the browser.
+  if (!isChromium) return;
+
+  it('H21: a leader and then a follower freeze, and catch up when they thaw', async () => {
+    const tabs = (await open(3)) as Tab[];
+
+    for (const role of ROLES) {
+      await tabs[0]?.hide();
+      const [tab, others] = await pick(role, tabs);
+      await tab.freeze();
+      await expectLive(others);
+
+      await tab.thaw();
+      expect(await tab.evaluate(() => record.lifecycle.splice(0))).toEqual(['freeze']);
+      await expectSettled(tabs);
+    }
+  });
+
+  it('H21: the leader hangs, and catches up afterward', async () => {
+    const tabs = await open(3);
+    const [leader, others] = await pick('leader', tabs);
+
+    const resume = await (leader as Tab).stopAtBreakpoint();
+    await pick('leader', others);
+    await expectLive(others);
+
+    await resume();
+    await expectSettled(tabs);
   });
 
   it('H21: every tab reloads at the same time', async () => {
@@ -138,16 +146,6 @@ describe.runIf(process.platform === 'linux').each([
     server.start();
     await expectSettled(tabs, [false, true]);
   });
-
-  it('H21: every tab loads one new snapshot after site data is cleared', async () => {
-    const tabs = await open(3);
-
-    await tabs[0]?.evaluate(async () => void (await fetch('/logout')));
-    for (const tab of tabs) {
-      await expect.poll(() => tab.evaluate(() => record.lists.length), EVENTUALLY).toBe(2);
-    }
-    await expectSettled(tabs, [false, true]);
-  });
 });
 
 async function open(count: number): Promise<TestTab[]> {
@@ -168,14 +166,6 @@ function pick<T extends TestTab>(role: (typeof ROLES)[number], tabs: T[]): Promi
     const picked = tabs[leads.lastIndexOf(role === 'leader')] as T;
     return [picked, tabs.filter((tab) => tab !== picked)];
   }, EVENTUALLY);
-}
-
-/** Blocks a tab whose driver has no debugger. Returns a function that waits for it to resume. */
-function spin(tab: TestTab): () => Promise<void> {
-  const resumed = tab.evaluate((durationMs) => {
-    for (const end = performance.now() + durationMs; performance.now() < end; );
-  }, SPIN_MS);
-  return () => resumed;
 }
 
 /** Checks the tabs' deliveries, before and after any extra connections have closed. */
