@@ -18,9 +18,18 @@ function record(event: string, ms = 0): void {
   request.send();
 }
 
-function loop(): void {
+function spin(): void {
   record('loop');
   for (;;);
+}
+
+/** Never returns, like `spin()`, but leaves the core to other tests. */
+function loop(): void {
+  record('loop');
+
+  // Unlike the `SharedArrayBuffer` constructor, this needs no cross-origin isolation.
+  const { buffer } = new WebAssembly.Memory({ initial: 1, maximum: 1, shared: true });
+  for (;;) Atomics.wait(new Int32Array(buffer), 0, 0, 10);
 }
 
 /** Throws if another worker has the file open. WebKitGTK has no OPFS. */
@@ -84,9 +93,9 @@ export default expose(async (context: SharedContext<number>) => {
       return file?.getSize() ?? 'no OPFS';
     },
     openAgain: () => openFile(key).then(() => 'opened'),
-    loop,
+    loop: key === 'spinning' ? spin : loop,
     /** Unlike `loop`, this is not listed in `idempotent`. */
-    spin: loop,
+    spin,
     async loopLater() {
       await new Promise((resolve) => setTimeout(resolve, 10));
       publish(1);

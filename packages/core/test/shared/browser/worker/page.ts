@@ -100,11 +100,18 @@ const page = {
     return { call: await settle(api.echo(1)), snapshotCode: await code };
   },
 
-  /** Spins, because Firefox keeps serving a page's workers during a synchronous request. */
-  async hang(ms: number) {
+  /** Blocks this page in a synchronous request, which uses no core, or else by spinning. */
+  async hang({ ms, shouldSpin }: { ms: number; shouldSpin: boolean }) {
     channel.postMessage(Date.now() + ms);
     await db.api.echo(0);
-    for (const end = performance.now() + ms; performance.now() < end; );
+
+    if (shouldSpin) {
+      for (const end = performance.now() + ms; performance.now() < end; );
+    } else {
+      const request = new XMLHttpRequest();
+      request.open('POST', `/wait?ms=${ms}`, false);
+      request.send();
+    }
   },
 
   /** Calls by itself once another tab hangs, because WebKit's driver waits for the hung tab. */

@@ -37,8 +37,8 @@ function serve(record: (event: string | null) => void): Promise<Site> {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://localhost');
     const bad = BAD_SCRIPTS[pathname];
     if (bad) response.writeHead(bad[0], { 'content-type': 'text/javascript' }).end(bad[1]);
-    else if (pathname === '/record') {
-      record(searchParams.get('event'));
+    else if (pathname === '/record' || pathname === '/wait') {
+      if (pathname === '/record') record(searchParams.get('event'));
       setTimeout(() => response.end(), Number(searchParams.get('ms')));
     } else app(request, response);
   });
@@ -147,8 +147,13 @@ describe.runIf(process.platform === 'linux').each([
     const next = await open('hung');
     expect(await append(next)).toBe(size(1));
     await next.evaluate(() => void page.callDuringHang());
-    // WebKit's workers need their page to hear of a successor, which therefore waits longer.
-    await leader.evaluate((ms) => page.hang(ms), name === 'WebKit' ? 13_000 : 9000);
+    await leader.evaluate((options) => page.hang(options), {
+      // WebKit's workers need their page to hear of a successor, which therefore waits longer.
+      ms: name === 'WebKit' ? 13_000 : 9000,
+      // Firefox keeps serving a page's workers during a synchronous request, and WebKit ends one
+      // after 10 s.
+      shouldSpin: name !== 'Chromium',
+    });
     expect(await next.evaluate(() => page.callDuringHang())).toEqual({
       size: size(2),
       isStillHung: true,
@@ -172,8 +177,8 @@ describe.runIf(process.platform === 'linux').each([
   }
 
   it('H7: an endless loop rejects with hung, is not retried, and spares queued calls', async () => {
-    await open('loop', HANG_TIMEOUT_MS);
-    const caller = await open('loop', HANG_TIMEOUT_MS);
+    await open('spinning', HANG_TIMEOUT_MS);
+    const caller = await open('spinning', HANG_TIMEOUT_MS);
     const outcomes = await caller.evaluate(() => {
       const { api } = page.db;
       return Promise.all([api.append(), api.loop(), api.append(), api.append()].map(page.settle));
