@@ -4,17 +4,24 @@ import type axe from 'axe-core';
 
 const axeFile = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
 
+/** The second scheme changes only colors, so it repeats only the rules about them. */
+const SCHEMES: ['light' | 'dark', axe.RunOptions][] = [
+  ['light', {}],
+  ['dark', { runOnly: ['color-contrast', 'link-in-text-block'] }],
+];
+
 /** Asserts that axe finds no violations in either color scheme. */
 export async function expectAccessible(page: Page): Promise<void> {
   await page.addScriptTag({ path: axeFile });
-  for (const colorScheme of ['light', 'dark'] as const) {
+  for (const [colorScheme, options] of SCHEMES) {
     await page.emulateMedia({ colorScheme });
-    const { violations } = await page.evaluate(() =>
-      (globalThis as unknown as { axe: typeof axe }).axe.run(),
-    );
-    const found = violations.map(
-      ({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`,
-    );
-    expect(found, colorScheme).toEqual([]);
+    expect(await page.evaluate(findViolations, options), colorScheme).toEqual([]);
   }
+}
+
+/** Runs in the page. A full report is slow, because it describes every element that passes. */
+async function findViolations(options: axe.RunOptions): Promise<string[]> {
+  const scope = globalThis as unknown as { axe: typeof axe };
+  const { violations } = await scope.axe.run(document, { ...options, resultTypes: ['violations'] });
+  return violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`);
 }
