@@ -2,38 +2,34 @@ import type { Progress } from '../src/computation/progress.ts';
 import type { Tab } from './tab.ts';
 import { agree, expect, split, type Tabs, test } from './tabs.ts';
 
-/** Takes one tab several seconds, which leaves time to interrupt it. */
-const LONG_WORK = '?peers=0&picture=small&iterations=10000';
+declare global {
+  /** Renders the tile that `holdFifthTile()` has held back. */
+  var releaseTile: (() => void) | undefined;
+}
+
+/** 48 tiles, with enough detail to tell them apart. */
+const PICTURE = '?peers=0&picture=small&iterations=200';
 /** The leader assigns two tiles at a time to each of three tabs. */
 const MAX_IN_FLIGHT = 6;
-
-test('all tabs share the work and show the complete picture', async ({ tabs }) => {
-  const { all } = await openAtWork(tabs);
-  const [progress] = await Promise.all(all.map((tab) => tab.hasCompleted()));
-  expect(new Set(progress?.tiles.map(({ by }) => by)).size).toBeGreaterThan(1);
-  await showTheSame(all);
-});
 
 test('E4, M5: the picture survives the crash of its leader', async ({ tabs }) => {
   const { leader, others } = await openAtWork(tabs);
   const { epoch } = await leader.leadership();
   const before = await checkpointOf(others);
+  expect(before.tiles).not.toEqual([]);
   await leader.crashRenderer();
 
   for (const tab of others) {
     await expect.poll(async () => (await tab.leadership()).epoch).toBeGreaterThan(epoch);
-    expectNothingLost(before, await tab.hasCompleted());
+  }
+  await resumeWork(others);
+  for (const tab of others) {
+    const after = await tab.hasCompleted();
+    expectNothingLost(before, after);
+    expect(after.tiles.some((tile) => tile.epoch > epoch)).toBe(true);
   }
   await showTheSame(others);
   await showTheSame([...others, await tabOfItsOwn(tabs)]);
-});
-
-test('E4, M7: the picture survives closing the leader’s tab', async ({ tabs }) => {
-  const { leader, others } = await openAtWork(tabs);
-  const before = await checkpointOf(others);
-  await leader.page.close();
-  for (const tab of others) expectNothingLost(before, await tab.hasCompleted());
-  await showTheSame(others);
 });
 
 test('E4, E8: a frozen leader’s late results are rejected and counted in every tab', async ({
@@ -42,15 +38,14 @@ test('E4, E8: a frozen leader’s late results are rejected and counted in every
   const { all, leader, others } = await openAtWork(tabs);
   const before = await leader.leadership();
   await leader.click('Freeze');
-  // The followers' late results are rejected too. They have all been counted once each follower has
-  // finished a tile in the new epoch.
   for (const tab of others) {
-    const id = await tab.id();
-    const hasNewTile = async () =>
-      (await tab.progress()).tiles.some(({ epoch, by }) => epoch > before.epoch && by === id);
-    await expect.poll(hasNewTile).toBe(true);
+    await expect.poll(async () => (await tab.leadership()).epoch).toBeGreaterThan(before.epoch);
   }
+  await resumeWork(all);
+  // The followers' late results are rejected too, and must not be mistaken for the leader's.
+  for (const tab of others) await tab.hasCompleted();
   const { refusedStale } = await (await split(others)).leader.progress();
+  expect(await leader.isLeader()).toBe(false);
 
   await leader.click('Thaw');
   const after = await agree(all);
@@ -65,7 +60,7 @@ test('E4, E8: a frozen leader’s late results are rejected and counted in every
 });
 
 test('a late joiner receives the finished tiles and can start a new picture', async ({ tabs }) => {
-  const first = await tabs.open({ query: '?peers=0&picture=small&iterations=500' });
+  const first = await tabs.open({ query: PICTURE });
   await first.hasCompleted();
   const late = await tabs.open({ query: '?peers=0&picture=large' });
   const progress = await late.hasCompleted();
@@ -77,19 +72,30 @@ test('a late joiner receives the finished tiles and can start a new picture', as
   await first.hasCompleted();
 });
 
-/**
- * Opens three tabs and starts a new picture, because the first tab renders much of the initial one
- * before the last tab joins.
- */
+/** Opens three tabs, which stay in the middle of the picture until `resumeWork()`. */
 async function openAtWork(tabs: Tabs): Promise<{ all: Tab[]; leader: Tab; others: Tab[] }> {
-  const all = await tabs.openMany(3, LONG_WORK);
-  const { leader, others } = await split(all);
-  // A leader that has only just been elected has no picture yet, and reports revision 0.
-  await expect.poll(async () => (await leader.progress()).revision).toBeGreaterThan(0);
-  const { revision } = await leader.progress();
-  await leader.click('New picture');
-  await others[0]?.hasDone(8, revision + 1);
-  return { all, leader, others };
+  const open = () => tabs.open({ query: PICTURE, script: holdFifthTile });
+  const all = [await open(), await open(), await open()];
+  for (const { page } of all)
+    await page.waitForFunction(() => globalThis.releaseTile !== undefined);
+  await agree(all);
+  return { all, ...(await split(all)) };
+}
+
+/** Runs in the page. Makes a tile take as long as the test needs, whatever the machine's speed. */
+function holdFifthTile(): void {
+  let tiles = 0;
+  globalThis.Worker = class extends Worker {
+    override postMessage(request: { type: string }): void {
+      const send = () => super.postMessage(request);
+      if (request.type === 'render' && ++tiles === 5) globalThis.releaseTile = send;
+      else send();
+    }
+  };
+}
+
+async function resumeWork(all: readonly Tab[]): Promise<void> {
+  await Promise.all(all.map(({ page }) => page.evaluate(() => globalThis.releaseTile?.())));
 }
 
 /** Returns the progress, limited to tiles that every tab has accepted. */
@@ -117,7 +123,7 @@ async function showTheSame(all: readonly Tab[]): Promise<void> {
 
 /** Renders a reference picture in a separate single-tab cluster. */
 async function tabOfItsOwn(tabs: Tabs): Promise<Tab> {
-  const alone = await tabs.open({ cluster: 'alone', query: LONG_WORK });
+  const alone = await tabs.open({ cluster: 'alone', query: PICTURE });
   await alone.hasCompleted();
   expect(await alone.members()).toHaveLength(1);
   return alone;

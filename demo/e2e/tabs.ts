@@ -6,7 +6,7 @@ import { type Leadership, Tab } from './tab.ts';
  * A trivial picture, because most tests do not care about the computation, and tabs as the only
  * members.
  */
-const QUERY = '?peers=0&picture=small&iterations=20';
+const QUERY = '?peers=0&picture=small&tile=128&iterations=20';
 
 /** One test's cluster. Each tab has its own browser context, so only WebRTC connects them. */
 export class Tabs {

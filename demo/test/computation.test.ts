@@ -18,13 +18,14 @@ async function startCluster(seed = 1) {
   const members = sim.ids.map((id) => {
     const computation = new Computation(sim.node(id), PICTURE);
     const { job } = computation;
-    const member = { id, job, isStuck: false, history: [0], progress: () => progressOf(job) };
+    const work = new AbortController();
+    const member = { id, job, work, isStuck: false, history: [0], progress: () => progressOf(job) };
     job.subscribe(() => member.history.push(member.progress().done));
     const render = () =>
       new Promise<Uint8Array>((resolve) => {
         if (!member.isStuck) setTimeout(resolve, TILE_MS, PIXELS);
       });
-    void computation.contribute(render, new AbortController().signal);
+    void computation.contribute(render, work.signal);
     return member;
   });
   const leader = members.find(({ id }) => sim.node(id).leadership.isSelf);
@@ -51,10 +52,16 @@ test('every member contributes, and each tile is computed once', async () => {
   expect(follower.progress()).toEqual(leader.progress());
 });
 
-test.each([1, 2, 3])('progress never goes backward on failover (seed %i)', async (seed) => {
+test.each([
+  ['crash', 1],
+  ['crash', 2],
+  ['crash', 3],
+  ['leave', 1],
+] as const)('progress never goes backward on failover (%s, seed %i)', async (fault, seed) => {
   const { sim, run, leader, follower, other } = await startCluster(seed);
   const before = leader.progress().tiles;
-  sim.crash(leader.id);
+  if (fault === 'leave') leader.work.abort();
+  sim[fault](leader.id);
   await run(15_000);
   for (const { history, progress } of [follower, other]) {
     expect(progress()).toMatchObject({ done: TOTAL, tiles: expect.arrayContaining([...before]) });
