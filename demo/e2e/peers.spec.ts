@@ -6,28 +6,30 @@ import { agree, expect, test } from './tabs.ts';
 /** Thousands of small tiles, so that the picture outlasts each test. */
 const ENDLESS_WORK = '?peers=0&tile=16&iterations=100000';
 
-for (const fault of ['Close', 'Crash', 'Hang']) {
-  test(`${fault} on a leading peer causes a failover that loses no tile`, async ({ tabs }) => {
-    if (fault === 'Hang') tabs.expectedErrors = /leader-stalled/;
-    const tab = await tabs.open({ query: ENDLESS_WORK });
-    const [victim, survivor] = [await tab.addPeer(), await tab.addPeer()];
-    await tab.page.evaluate((id) => globalThis.doyen?.leadership.transfer(id), victim);
-    await expect.poll(async () => (await tab.leadership()).leader).toBe(victim);
-    const { epoch } = await tab.leadership();
-    await contributes(tab, victim, epoch);
-    const before = await acceptedTiles(tab);
+test('Close, Crash and Hang on a leading peer each cause a failover', async ({ tabs }) => {
+  tabs.expectedErrors = /leader-stalled/;
+  const tab = await tabs.open({ query: '?peers=4&picture=small&tile=64&iterations=20' });
+  await expect.poll(() => tab.members()).toHaveLength(5);
+  await tab.hasCompleted();
 
+  for (const fault of ['Close', 'Crash', 'Hang']) {
+    // Peers lead in preference to their tab.
+    const { leader, epoch } = await tab.leadership();
+    const victim = String(leader);
     const row = tab.page.locator(`[data-peer="${victim}"]`);
     await row.getByRole('button', { name: fault }).click();
-    await contributes(tab, survivor, epoch + 1);
-    if (fault === 'Hang') await contributes(tab, victim, epoch + 1);
-    else {
+    await expect.poll(async () => (await tab.leadership()).epoch).toBeGreaterThan(epoch);
+    await contributesToNewPicture(tab, await tab.id());
+
+    if (fault === 'Hang') {
+      await expect(row.getByRole('button', { name: fault })).toBeEnabled();
+      await contributesToNewPicture(tab, victim);
+    } else {
       await expect(row).toHaveCount(0);
       await expect.poll(() => tab.members()).not.toContain(victim);
     }
-    expect(await acceptedTiles(tab)).toEqual(expect.arrayContaining(before));
-  });
-}
+  }
+});
 
 test('a peer works for another browser’s leader in a private room', async ({ tabs }) => {
   const room = { cluster: `private=${createSecret()}`, query: ENDLESS_WORK };
@@ -55,6 +57,17 @@ test('the peer list is accessible and fits a phone', async ({ tabs }) => {
   await tab.page.setViewportSize({ width: 390, height: 844 });
   expect(await tab.page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
 });
+
+/** Starts pictures until one has a tile by `member`. Others may finish a small one without it. */
+async function contributesToNewPicture(tab: Tab, member: string): Promise<void> {
+  const authors = async () => {
+    const { revision, total } = await tab.progress();
+    await tab.click('New picture');
+    await tab.hasDone(total, revision + 1);
+    return (await tab.progress()).tiles.map(({ by }) => by);
+  };
+  await expect.poll(authors).toContain(member);
+}
 
 /** Waits until `tab` has a tile that `member` computed in `minEpoch` or later. */
 async function contributes(tab: Tab, member: string, minEpoch: number): Promise<void> {

@@ -71,7 +71,9 @@ test('a private room is accessible, fits a phone, and has a readable QR code', a
   }
 });
 
-test('a private room’s link can be copied by keyboard, even on plain HTTP', async ({ tabs }) => {
+test('a private room’s link can be copied on plain HTTP, and another leads out of the room', async ({
+  tabs,
+}) => {
   const host = await tabs.open();
   const link = await makeRoom(host);
   const { page } = await tabs.open({ link });
@@ -81,11 +83,7 @@ test('a private room’s link can be copied by keyboard, even on plain HTTP', as
   await host.page.context().grantPermissions(['clipboard-read']);
   await host.page.bringToFront();
   expect(await host.page.evaluate(() => navigator.clipboard.readText())).toBe(link);
-});
 
-test('a private room links back to the public room', async ({ tabs }) => {
-  const host = await tabs.open();
-  await makeRoom(host);
   await host.page.getByRole('link', { name: 'Back to the public room' }).click();
   await expect(host.page.getByRole('button', { name: 'Private room' })).toBeVisible();
   await expect(host.page).toHaveURL(/\/picture\.html$/);
