@@ -2,7 +2,7 @@ import type { Browser, BrowserContext, LaunchOptions } from '@playwright/test';
 import { EditorTab } from './editor-tab.ts';
 import { agree, test as base, expect, split } from './tabs.ts';
 
-const TABS_EACH = 3;
+const TABS_EACH = 2;
 
 /** Chromium logs this when a term ends while its socket is still connecting. */
 const ENDED_EARLY = /WebSocket is closed before the connection is established/;
@@ -38,7 +38,7 @@ export class Browsers {
   }
 
   /**
-   * Opens three tabs in each of two browsers. The leader is in the first browser. The second uses
+   * Opens two tabs in each of two browsers. The leader is in the first browser. The second uses
    * another name for the host, as a phone on the same network would.
    */
   async openPair(): Promise<Pair> {

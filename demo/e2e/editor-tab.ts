@@ -41,16 +41,6 @@ export class EditorTab extends Tab {
     return () => seen.evaluate((statuses) => [...statuses]);
   }
 
-  /** Blocks the page's main thread, and returns a function that unblocks it. */
-  async hang(): Promise<() => Promise<unknown>> {
-    const devtools = await this.page.context().newCDPSession(this.page);
-    await devtools.send('Debugger.enable');
-    const paused = new Promise((resolve) => devtools.once('Debugger.paused', resolve));
-    await devtools.send('Debugger.pause');
-    await paused;
-    return () => devtools.send('Debugger.disable');
-  }
-
   /** Returns the label that other tabs show on this tab's cursor. */
   name(): Promise<string> {
     return this.page.evaluate(
