@@ -35,12 +35,14 @@ export class DatabaseTab extends Tab {
     await half;
   }
 
-  /** Blocks the tab's worker in an infinite loop. */
+  /** Blocks the tab's worker permanently. A busy loop would occupy a core. */
   async hangWorker(): Promise<void> {
     // Use a new task: Chromium will not terminate a worker during a DevTools evaluation.
     await this.page.workers()[0]?.evaluate(() => {
       setTimeout(() => {
-        while (true);
+        // Without cross-origin isolation, only WebAssembly provides shared memory.
+        const { buffer } = new WebAssembly.Memory({ initial: 1, maximum: 1, shared: true });
+        Atomics.wait(new Int32Array(buffer), 0, 0);
       });
     });
   }
@@ -59,21 +61,15 @@ export class DatabaseTabs {
   }
 
   /** Resolves when the tab knows a leader. */
-  async open(origin = this.#origin): Promise<DatabaseTab> {
-    const { page } = await this.#tabs.open({ context: this.#context, origin, query: '' });
+  async open(): Promise<DatabaseTab> {
+    const { page } = await this.#tabs.open({
+      context: this.#context,
+      origin: this.#origin,
+      query: '',
+    });
     await page.waitForFunction(() => globalThis.doyen?.leadership.current);
     return new DatabaseTab(page);
   }
-}
-
-/** Separates the leading tab from the others. */
-export async function splitTabs(
-  tabs: readonly DatabaseTab[],
-): Promise<{ leader: DatabaseTab; others: DatabaseTab[] }> {
-  const ids = await Promise.all(tabs.map((tab) => tab.id()));
-  const leader = tabs[ids.indexOf((await tabs[0]?.leadership())?.leader ?? '')];
-  if (!leader) throw new Error('none of the tabs leads');
-  return { leader, others: tabs.filter((tab) => tab !== leader) };
 }
 
 export const test = base.extend<{ databases: DatabaseTabs }>({

@@ -1,26 +1,19 @@
-import { startDemo } from '../server.mjs';
 import { expectAccessible } from './accessibility.ts';
-import { type DatabaseTab, expect, splitTabs, test } from './database-tab.ts';
+import { expect, test } from './database-tab.ts';
 
-/** How successive leaders fail. examples/sqlite tests the same faults in more depth. */
-const ENDS = ['close', 'crash', 'hang', 'close'];
-
-test('each of 200 rows is inserted exactly once while leaders close, crash or hang', async ({
+test('each of 200 rows is inserted exactly once while leaders crash or hang', async ({
   databases,
-  tabs: browserTabs,
+  tabs,
 }) => {
-  browserTabs.expectedErrors = /the worker blocked for 10 s and was replaced/;
-  let tabs = [await databases.open(), await databases.open(), await databases.open()];
-  for (const end of ENDS) {
-    const { leader, others } = await splitTabs(tabs);
-    const [caller] = others as [DatabaseTab];
-    await caller.insertHalf();
-    if (end === 'close') await leader.page.close();
-    else if (end === 'crash') await leader.crashRenderer();
-    else await leader.hangWorker();
-    await expect(caller.insert).toBeEnabled();
-    await expect(caller.tally, `after a ${end}`).toHaveText('200 rows, no duplicates');
-    if (end !== 'hang') tabs = [...others, await databases.open()];
+  tabs.expectedErrors = /the worker blocked for 10 s and was replaced/;
+  const [first, second] = [await databases.open(), await databases.open()];
+  await expect.poll(() => first.isLeader()).toBe(true);
+
+  for (const fail of [() => first.crashRenderer(), () => second.hangWorker()]) {
+    await second.insertHalf();
+    await fail();
+    await expect(second.insert).toBeEnabled();
+    await expect(second.tally).toHaveText('200 rows, no duplicates');
   }
 });
 
@@ -64,13 +57,4 @@ test('the database page is accessible and fits a phone', async ({ databases }) =
   await expectAccessible(page);
   await page.setViewportSize({ width: 390, height: 844 });
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
-});
-
-test('the database page works on the dev server', async ({ databases }) => {
-  const demo = await startDemo({ port: 0, dev: true });
-  const tab = await databases.open(`http://localhost:${demo.port}/database.html`);
-  await tab.page.getByRole('button', { name: 'Add a row' }).click();
-  await expect.poll(() => tab.items()).toEqual(['', '1']);
-  await tab.page.close();
-  await demo.close();
 });

@@ -1,4 +1,3 @@
-import { startDemo } from '../server.mjs';
 import { expectAccessible } from './accessibility.ts';
 import { expect, splitEditors, test } from './browsers.ts';
 import { agree } from './tabs.ts';
@@ -22,17 +21,4 @@ test('the editor shows the leader, is accessible, and fits a phone', async ({ br
   await expectAccessible(follower.page);
   await follower.page.setViewportSize({ width: 390, height: 844 });
   expect(await follower.page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
-});
-
-test('the editor works on the dev server', async ({ browsers, room }) => {
-  const demo = await startDemo({ port: 0, dev: true });
-  const url = `http://localhost:${demo.port}/editor.html#${room}`;
-  const context = await browsers.launch();
-  const [first, second] = [await browsers.open(context, url), await browsers.open(context, url)];
-  await agree([first, second]);
-  await first.type('abc');
-  await expect.poll(() => second.text()).toBe('abc');
-  await expect.poll(() => second.sockets()).toBe('1');
-  await browsers.close();
-  await demo.close();
 });

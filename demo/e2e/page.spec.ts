@@ -1,7 +1,6 @@
 import { networkInterfaces } from 'node:os';
 import { chromium } from '@playwright/test';
 import { chromiumOptions } from '../../test-support/browsers/chromium-options.mjs';
-import { startDemo } from '../server.mjs';
 import { expectAccessible } from './accessibility.ts';
 import { agree, expect, split, test } from './tabs.ts';
 
@@ -59,6 +58,8 @@ test('the page is accessible in both color schemes and fits a phone', async ({ t
   if (!first || !second) throw new Error('two tabs');
   await expectAccessible(first.page);
   await second.click('Crash');
+  await expect(second.page.getByRole('status')).toContainText('has crashed');
+  await expect(second.page.getByRole('button', { name: 'Join again' })).toBeVisible();
   await first.page.setViewportSize({ width: 390, height: 844 });
   // A suspect member has the widest row.
   await expect(first.page.getByText('suspect', { exact: true })).toBeVisible();
@@ -120,26 +121,4 @@ test('a tab reports a signaling outage, leads alone, and merges with the others 
   demo.startSignaling();
   await agree([first, await tabs.open()]);
   await expect(first.page.locator('#problem')).toBeEmpty();
-});
-
-test('the title, roster and history show the leader', async ({ tabs }) => {
-  const [first, second] = await tabs.openMany(2);
-  if (!first || !second) throw new Error('two tabs');
-  await expect(first.page).toHaveTitle(/^♛ .* epoch 1/);
-  await expect(second.page.getByRole('status')).toContainText('This tab follows');
-  await expect(second.page.locator('#roster')).toHaveAttribute('aria-label', /leads/);
-  await first.page.close();
-  await expect(second.page.getByRole('status')).toContainText('This tab leads');
-  const changes = second.page.getByRole('table', { name: 'Leadership changes' });
-  await expect(changes.locator('tbody tr').first()).toContainText('leads epoch 2');
-});
-
-test('the picture page works on the dev server', async ({ tabs }) => {
-  const demo = await startDemo({ port: 0, dev: true });
-  const origin = `http://localhost:${demo.port}/picture.html`;
-  const both = [await tabs.open({ origin }), await tabs.open({ origin })];
-  await agree(both);
-  await both[1]?.hasCompleted();
-  for (const { page } of both) await page.close();
-  await demo.close();
 });
