@@ -15,6 +15,20 @@ async function open(page: Page, url: string): Promise<void> {
   await page.waitForFunction(() => '__vue_app__' in (document.getElementById('app') ?? {}));
 }
 
+/** Follows a link through the site's router, which is much cheaper than loading the site again. */
+async function navigate(page: Page, url: string): Promise<void> {
+  const path = `/docs/${url}`;
+  await page.evaluate((href) => {
+    const link = Object.assign(document.createElement('a'), { href });
+    document.body.append(link);
+    link.click();
+    link.remove();
+  }, path);
+  // VitePress names a class of the content after its path.
+  const name = path.replace(/\.html$/, '').replaceAll('/', '_');
+  await page.locator(`.vp-doc.${name}`).waitFor();
+}
+
 for (const url of PAGES) {
   test(`${url} loads without errors and is accessible in both themes`, async ({ page }) => {
     const errors: string[] = [];
@@ -77,8 +91,9 @@ test('on a phone, the menu lists every guide and no page scrolls sideways', asyn
   );
   const references = ['reference/LIMITS.html', 'internals/SPEC.html', ...specs];
   await page.setViewportSize({ width: 360, height: 740 });
+  await open(page, './');
   for (const url of [...PAGES, ...references, ...guides]) {
-    await open(page, url);
+    if (url !== './') await navigate(page, url);
     expect.soft(await page.evaluate(() => document.documentElement.scrollWidth), url).toBe(360);
   }
   await page.getByRole('button', { name: 'Menu' }).click();
