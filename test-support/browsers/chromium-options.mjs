@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import path from 'node:path';
-import { chromium } from 'playwright-core';
 
 /**
  * Matches the host of the default STUN server, which tests and benchmarks must never contact or
@@ -50,7 +50,7 @@ export function chromiumOptions(...flags) {
   const places = [process.env['DOYEN_CHROMIUM'], '/usr/bin/chromium'];
   const found = places.find((place) => place !== undefined && existsSync(place));
   return {
-    executablePath: found ?? chromium.executablePath(),
+    executablePath: found ?? downloadedPath(),
     args: [...FLAGS, ...withoutPublicStun(flags)],
   };
 }
@@ -64,6 +64,13 @@ export function headlessOptions(...flags) {
   const options = chromiumOptions(...flags);
   const shell = path.join(path.dirname(options.executablePath), 'chromium-headless-shell');
   return existsSync(shell) ? { ...options, executablePath: shell } : options;
+}
+
+/** Playwright takes about a second to load, which tests that use Puppeteer need not spend. */
+function downloadedPath() {
+  /** @type {typeof import('playwright-core')} */
+  const playwright = createRequire(import.meta.url)('playwright-core');
+  return playwright.chromium.executablePath();
 }
 
 /**

@@ -1,5 +1,5 @@
 import { type Browser, chromium } from 'playwright-core';
-import { chromiumOptions } from './chromium-options.mjs';
+import { headlessOptions } from './chromium-options.mjs';
 import { ProcessGroup } from './process-group.ts';
 
 /** A browser with a profile on disk, whose process can be killed. */
@@ -11,7 +11,7 @@ export interface KillableBrowser {
 
 export async function launchKillable(profile: string): Promise<KillableBrowser> {
   const own = ['--headless=new', '--remote-debugging-port=0', `--user-data-dir=${profile}`];
-  const { executablePath, args } = chromiumOptions(...own, 'about:blank');
+  const { executablePath, args } = headlessOptions(...own, 'about:blank');
   const group = new ProcessGroup(executablePath, args);
   const kill = () => group.kill();
   try {
