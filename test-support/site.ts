@@ -8,6 +8,7 @@ import {
 import type { AddressInfo } from 'node:net';
 import { basename } from 'node:path';
 import { json } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { type BuildOptions, build } from 'esbuild';
 import {
@@ -112,6 +113,10 @@ export async function bundleApp(entry: URL, options: AppOptions = {}): Promise<R
       if (body === undefined) return void response.writeHead(400).end();
       options.onPost?.(body);
     }
+
+    // See in-page/block.ts.
+    if (url.startsWith('/delay/')) await sleep(Number(basename(url)));
+
     response.writeHead(200, {
       'content-type': scripts.has(url) ? 'text/javascript' : 'text/html',
       // Sandboxed frames have an opaque origin.

@@ -1,9 +1,16 @@
+import { blockFor } from '../../../../../test-support/in-page/block.ts';
 import { join } from '../../../src/engines/tabs/index.ts';
 import { service } from '../../../src/features/service/index.ts';
 import { state } from '../../../src/features/service/state.ts';
 import type { Term } from '../../../src/index.ts';
 
+/** Spins only for short times, which a request cannot measure precisely. */
 function block(ms: number): void {
+  if (ms >= 1000) {
+    blockFor(ms);
+    return;
+  }
+
   const end = performance.now() + ms;
   while (performance.now() < end);
 }

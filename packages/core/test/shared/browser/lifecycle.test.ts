@@ -5,6 +5,7 @@ import {
   EVENTUALLY,
   hang,
 } from '../../../../../test-support/browsers/chromium-fixture.ts';
+import { blockFor } from '../../../../../test-support/in-page/block.ts';
 import { openSite, type Site } from '../../../../../test-support/site.ts';
 import type { App, Counter, Setup } from './lifecycle-app.ts';
 
@@ -207,9 +208,7 @@ describe('failures', () => {
     const setup = { hangTimeoutMs: 60_000 };
     const [a, b] = [await subscribe('a', setup), await subscribe('b', setup)];
     await shows(b, { status: 'ready' });
-    await a.evaluate(() => {
-      for (const end = performance.now() + 5000; performance.now() < end; );
-    });
+    await a.evaluate(blockFor, 5000);
     expect([await who(b), await logOf(b)]).toEqual(['a', []]);
   });
 

@@ -2,6 +2,7 @@ import type { FencingToken } from '@doyen/core';
 import { type DoyenNode, join, tabKey } from '@doyen/core/tabs';
 import * as Y from 'yjs';
 import { countPlatform } from '../../../../../test-support/in-page/baseline.ts';
+import { blockFor } from '../../../../../test-support/in-page/block.ts';
 import { writeGuarded } from '../../../../../test-support/in-page/guarded-write.ts';
 import { type DoyenProvider, doyenProvider } from '../../../src/index.ts';
 
@@ -85,8 +86,7 @@ class TestPage {
 
   /** Blocks the event loop, then writes and returns whether it is the leader, all in one task. */
   hang(ms: number, text: string): boolean {
-    const endMs = performance.now() + ms;
-    while (performance.now() < endMs);
+    blockFor(ms);
     this.write(text);
     return this.isLeader;
   }
