@@ -1,9 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import {
-  type Chromium,
-  launchChromium,
-  type Tab,
-} from '../../../../test-support/browsers/lifecycle-chromium.ts';
+import { type Chromium, launchChromium, type Tab } from './lifecycle-chromium.ts';
 
 // Verifies that the fixture really puts tabs into the states that other tests rely on.
 
