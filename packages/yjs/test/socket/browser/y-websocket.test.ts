@@ -1,3 +1,3 @@
 import { describeStories } from './stories.ts';
 
-describeStories('y-websocket');
+describeStories('y-websocket', 'tabs');
