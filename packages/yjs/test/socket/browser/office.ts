@@ -190,12 +190,15 @@ export class Office {
 }
 
 /** Runs Chromium for the enclosing suite. Returns a function that starts a server for one test. */
-export function setUpOffices(kind: ServerKind, throttleAfterS = 600) {
+export function setUpOffices(
+  kind: ServerKind,
+  { throttleAfterS = 600, needsVisibility = false } = {},
+) {
   let chromium: Chromium;
   let pages: Awaited<ReturnType<typeof bundleApp>>;
   beforeAll(async () => {
     pages = await servePages();
-    chromium = await launchChromium({ throttleAfterS });
+    chromium = await launchChromium({ throttleAfterS, needsVisibility });
   });
   afterEach(async () => {
     await chromium.closeTabs();

@@ -32,43 +32,6 @@ describe('y-websocket', () => {
     await expect.poll(() => text.toString(), EVENTUALLY).toBe('baa');
   });
 
-  it("Y36: cursors stay right beside y-websocket's own BroadcastChannel", async () => {
-    const office = await start('tabs');
-    const writers = [];
-    for (const name of ['first', 'second', 'third', 'fourth'])
-      writers.push(await office.open(name, { disableBc: false }));
-    await office.settle();
-    for (const at of [2, 0]) {
-      await office.forget(writers[at] as Writer).close();
-      await writers[1]?.write(String(at));
-      await office.settle();
-    }
-  });
-
-  it("Y36: an unloading tab's socket reports nothing, although its timers still run", async () => {
-    const office = await start('tabs');
-    const [first, second] = [await office.open('first'), await office.open('second')];
-    await office.forget(first).evaluate(() => dispatchEvent(new PageTransitionEvent('pagehide')));
-    await second.write('a');
-    await office.settle();
-    expect(await first.view()).toMatchObject({ statuses: ['connected'], closeCodes: [] });
-  });
-
-  it('Y36: no cursor stays behind when all tabs close with their leader', async () => {
-    const office = await start('tabs');
-    const [first, second] = [await office.open('first'), await office.open('second')];
-    await office.settle();
-    // A move makes sure that the server first saw the second cursor on an earlier connection.
-    await office.forget(await office.open('third')).close();
-    await office.settle();
-    await office.untilSockets(1);
-    // The second tab's last message comes too late, and it never takes over.
-    await office.forget(second).stop();
-    await office.forget(first).close();
-    await office.settle();
-    second.tab.resume();
-  });
-
   it('Y30: different users, tokens and documents share nothing', async () => {
     const office = await start('tabs');
     await office.open('first');
@@ -87,29 +50,6 @@ describe('y-websocket', () => {
     await office.settle();
     await second.until({ statuses: ['connected'] });
   });
-
-  it.each(['first', 'second'] as const)(
-    'Y31: the %s tab syncs again after the back/forward cache',
-    async (name) => {
-      const office = await start('tabs');
-      const writers = { first: await office.open('first'), second: await office.open('second') };
-      const [away, other] =
-        name === 'first' ? Object.values(writers) : Object.values(writers).reverse();
-      const tab = office.forget(away as Writer);
-      await tab.show();
-      await tab.navigate(`${office.server.origin}/away`);
-      await other?.write('a');
-      await office.settle();
-      await tab.back();
-      // The write also proves that the page came from the back/forward cache, because a reloaded
-      // page would have no editor.
-      office.remember(away as Writer);
-      await away?.write('b');
-      await office.settle();
-      await office.untilSockets(1);
-      await other?.until({ statuses: ['connected'] });
-    },
-  );
 
   it('Y42: thirty visited documents leave no lock and no socket', async () => {
     const office = await start('tabs');
@@ -184,6 +124,70 @@ describe('y-websocket', () => {
   });
 });
 
+describe('y-websocket tabs that unload', () => {
+  const start = setUpOffices('y-websocket', { needsVisibility: true });
+
+  it("Y36: cursors stay right beside y-websocket's own BroadcastChannel", async () => {
+    const office = await start('tabs');
+    const writers = [];
+    for (const name of ['first', 'second', 'third', 'fourth'])
+      writers.push(await office.open(name, { disableBc: false }));
+    await office.settle();
+    for (const at of [2, 0]) {
+      await office.forget(writers[at] as Writer).close();
+      await writers[1]?.write(String(at));
+      await office.settle();
+    }
+  });
+
+  it("Y36: an unloading tab's socket reports nothing, although its timers still run", async () => {
+    const office = await start('tabs');
+    const [first, second] = [await office.open('first'), await office.open('second')];
+    await office.forget(first).evaluate(() => dispatchEvent(new PageTransitionEvent('pagehide')));
+    await second.write('a');
+    await office.settle();
+    expect(await first.view()).toMatchObject({ statuses: ['connected'], closeCodes: [] });
+  });
+
+  it('Y36: no cursor stays behind when all tabs close with their leader', async () => {
+    const office = await start('tabs');
+    const [first, second] = [await office.open('first'), await office.open('second')];
+    await office.settle();
+    // A move makes sure that the server first saw the second cursor on an earlier connection.
+    await office.forget(await office.open('third')).close();
+    await office.settle();
+    await office.untilSockets(1);
+    // The second tab's last message comes too late, and it never takes over.
+    await office.forget(second).stop();
+    await office.forget(first).close();
+    await office.settle();
+    second.tab.resume();
+  });
+
+  it.each(['first', 'second'] as const)(
+    'Y31: the %s tab syncs again after the back/forward cache',
+    async (name) => {
+      const office = await start('tabs');
+      const writers = { first: await office.open('first'), second: await office.open('second') };
+      const [away, other] =
+        name === 'first' ? Object.values(writers) : Object.values(writers).reverse();
+      const tab = office.forget(away as Writer);
+      await tab.show();
+      await tab.navigate(`${office.server.origin}/away`);
+      await other?.write('a');
+      await office.settle();
+      await tab.back();
+      // The write also proves that the page came from the back/forward cache, because a reloaded
+      // page would have no editor.
+      office.remember(away as Writer);
+      await away?.write('b');
+      await office.settle();
+      await office.untilSockets(1);
+      await other?.until({ statuses: ['connected'] });
+    },
+  );
+});
+
 describe('hocuspocus', () => {
   const start = setUpOffices('hocuspocus-3');
 
@@ -219,7 +223,7 @@ describe('hocuspocus', () => {
 });
 
 describe('a hidden leader', () => {
-  const start = setUpOffices('y-websocket', 2);
+  const start = setUpOffices('y-websocket', { throttleAfterS: 2, needsVisibility: true });
 
   it('Y31: serves the visible tab although its timers are throttled', async () => {
     const office = await start('tabs');
