@@ -28,7 +28,8 @@ import {
  * not compete with simulations.
  * @property {boolean} [isRandomized] `DOYEN_SCHEDULES` multiplies its work.
  * @property {number} [workers] How many test files it runs at a time. Defaults to one.
- * @property {number} [cores] How many cores it keeps busy. Defaults to `workers`.
+ * @property {number} [cores] How many cores it needs, in steps of a half. Defaults to `workers`,
+ * which is too many for tests that mostly wait.
  * @property {import('../../test-support/programs/program.mjs').Program[]} [programs]
  * @property {boolean} [needsRoot]
  * @property {number} [minNode] The oldest major version of Node that it runs on. An older one omits
@@ -74,21 +75,19 @@ export const SUITES = [
 
   ...realTime([
     { name: 'examples', folder: 'examples', programs: [chromium, redis, postgres] },
-    { name: 'browser', folder: '**/browser', workers: 2, programs: [chromium] },
-    { name: 'cross-browser', workers: 2, programs: [chromium, firefox, webkit, xvfb] },
-    { name: 'runtimes' },
+    { name: 'browser', folder: '**/browser', workers: 2, cores: 1.5, programs: [chromium] },
+    { name: 'demo', script: ['test:demo'], programs: [chromium] },
+    { name: 'cross-browser', workers: 2, cores: 1.5, programs: [chromium, firefox, webkit, xvfb] },
+    { name: 'runtimes', cores: 0.5 },
     { name: 'postgres', folder: '**/postgres', programs: [postgres, nginx] },
-    { name: 'real-time', workers: 3 },
-    { name: 'brokers', programs: [redis, nats] },
     { name: 'nat', programs: [chromium, coturn, iproute2, nftables], needsRoot: true },
+    { name: 'real-time', workers: 3, cores: 1 },
+    { name: 'docs', script: ['test:docs'], programs: [chromium] },
+    { name: 'brokers', cores: 0.5, programs: [redis, nats] },
     { name: 'hocuspocus-4', programs: [chromium], minNode: 22 },
-    { name: 'io', workers: 2 },
-    { name: 'native', folder: '**/native' },
+    { name: 'io', workers: 2, cores: 1 },
+    { name: 'native', folder: '**/native', cores: 0.5 },
     { name: 'browser-core', tier: 'quick', programs: [chromium] },
-    // Eight tabs need most of a core just to stay connected. With less, they evict each other.
-    { name: 'demo', script: ['test:demo'], cores: 2, programs: [chromium] },
-    // Building the site takes a core of its own.
-    { name: 'docs', script: ['test:docs'], cores: 2, programs: [chromium] },
     // Postgres takes nearly three times as long to initialize beside other browsers.
     { name: 'pglite', folder: 'examples/pglite', cores: Infinity, programs: [chromium] },
     { name: 'controls', tier: 'extra', workers: 2, programs: [chromium] },
