@@ -9,6 +9,11 @@ export const FAULTS = ['closes', 'crashes', 'hangs'] as const;
 /** Options for `expect.poll()` that allow for a failover on a busy machine. */
 export const PATIENTLY = { timeout: 30_000 };
 
+/** Retries `check` until it passes. Unlike `expect.poll()`, this works in concurrent tests. */
+export function eventually(check: () => unknown): Promise<unknown> {
+  return vi.waitFor(check, { ...PATIENTLY, interval: 250 });
+}
+
 /** Opens tabs in one browser for the examples' tests. */
 export class Tabs {
   readonly #context: BrowserContext;

@@ -8,7 +8,7 @@ import { build } from 'esbuild';
 import { ChatRoom } from '../common/chat-room.ts';
 import type { SocketExample } from './socket-examples.ts';
 
-type App = Pick<SocketExample, 'html' | 'script' | 'plain' | 'createBackend'>;
+type App = Pick<SocketExample, 'html' | 'script' | 'createBackend'>;
 
 /** An example's page and server, on a port that stays reserved while the server is down. */
 export class Deployment {
@@ -16,7 +16,7 @@ export class Deployment {
   readonly room = new ChatRoom();
   readonly posted: string[] = [];
   readonly #example: App;
-  readonly #scripts: Readonly<Record<string, string>>;
+  readonly #script: string;
   readonly #listener = createListener((socket) => this.#accept(socket));
   readonly #sockets = new Set<Socket>();
   /** The sockets that carry a WebSocket or an event stream. */
@@ -26,26 +26,22 @@ export class Deployment {
   refused = 0;
 
   static async open(example: App): Promise<Deployment> {
-    const plain = `globalThis.shown = []; const show = (text) => shown.push(text); ${example.plain}`;
-    const deployment = new Deployment(example, {
-      '/main.js': await bundle(example.script),
-      '/plain.js': await bundle(plain),
-    });
+    const deployment = new Deployment(example, await bundle(example.script));
     deployment.start();
     await once(deployment.#listener.listen(0, '127.0.0.1'), 'listening');
     return deployment;
   }
 
-  private constructor(example: App, scripts: Record<string, string>) {
+  private constructor(example: App, script: string) {
     this.#example = example;
-    this.#scripts = scripts;
+    this.#script = script;
   }
 
   /** Starts a new server, which knows nothing of earlier connections. */
   start(): void {
     const { handle, attach } = this.#example.createBackend(this.room);
-    const page = (html: string, script: string) =>
-      `<meta charset="utf-8"><link rel="icon" href="data:,">${html}<script type="module" src="${script}"></script>`;
+    const page = `<meta charset="utf-8"><link rel="icon" href="data:,">${this.#example.html}
+      <script type="module" src="/main.js"></script>`;
     this.#server = createServer((request, response) => {
       const { url = '', headers, socket } = request;
       if (headers.accept === 'text/event-stream') this.#feeds.add(socket);
@@ -53,11 +49,9 @@ export class Deployment {
         request.url = url.slice('/api'.length);
         return handle(request, response);
       }
-      const script = this.#scripts[url];
-      response.setHeader('content-type', script ? 'text/javascript' : 'text/html');
-      response.end(
-        script ?? (url === '/plain' ? page('', '/plain.js') : page(this.#example.html, '/main.js')),
-      );
+      const isScript = url === '/main.js';
+      response.setHeader('content-type', isScript ? 'text/javascript' : 'text/html');
+      response.end(isScript ? this.#script : page);
     });
     this.#server.on('upgrade', (_request, socket) => this.#feeds.add(socket));
     attach?.(this.#server);

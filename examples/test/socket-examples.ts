@@ -33,8 +33,6 @@ export interface SocketExample {
   readonly hasEvents?: boolean;
   /** Whether it notices a silent connection. The snippets are too short for that, and say so. */
   readonly hasKeepAlive: boolean;
-  /** A script that uses the same client without Doyen, and passes each message to `show()`. */
-  readonly plain?: string;
   /**
    * What `error.cause` matches if a rejected token stops the example. Otherwise it keeps trying.
    */
@@ -74,7 +72,6 @@ export const SOCKET_EXAMPLES: readonly SocketExample[] = [
     createBackend: eventSource,
     hasEvents: true,
     rejection: { message: 'Non-200 status code (401)' },
-    plain: "new EventSource('/api/events').onmessage = ({ data }) => show(data);",
   },
   { ...app('trpc', 'feed'), createBackend: trpc, rejection: { message: 'UNAUTHORIZED' } },
   {
@@ -84,12 +81,6 @@ export const SOCKET_EXAMPLES: readonly SocketExample[] = [
     hasEvents: true,
     sent: (room) => brokerOf(room).sent,
     rejection: { code: 5 },
-    plain: `
-      import mqtt from '../mqtt/node_modules/mqtt/dist/mqtt.esm.js';
-      mqtt
-        .connect(location.origin.replace('http', 'ws') + '/api/mqtt', { clientId: 'plain', clean: false })
-        .on('message', (_, payload) => show(payload.toString()))
-        .subscribe('general', { qos: 1 });`,
   },
 ];
 
@@ -99,7 +90,7 @@ function brokerOf(room: ChatRoom) {
   if (known) return known;
   const sent: string[] = [];
   const broker = startBroker(room).then((started) => {
-    recordDeliveries(started, (clientId, text) => clientId !== 'plain' && sent.push(text));
+    recordDeliveries(started, (text) => sent.push(text));
     return started;
   });
   brokers.set(room, { broker, sent });
