@@ -1,14 +1,34 @@
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:http';
+import { readFileSync } from 'node:fs';
+import { createServer, type RequestListener, type Server } from 'node:http';
 import { type AddressInfo, createServer as createListener, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { ChatRoom } from '../common/chat-room.ts';
-import type { SocketExample } from './socket-examples.ts';
 
-type App = Pick<SocketExample, 'html' | 'script' | 'createBackend'>;
+export interface App {
+  readonly html: string;
+  /** The page's script. Its imports start at `examples/graphql`. */
+  readonly script: string;
+  readonly createBackend: (room: ChatRoom) => {
+    handle: RequestListener;
+    attach?: (server: Server) => unknown;
+  };
+}
+
+/** Returns the page of the example in `folder`. start.test.ts covers Vite's dev server. */
+export function pageOf(folder: string): Pick<App, 'html' | 'script'> {
+  const page = readFileSync(new URL(`../${folder}/index.html`, import.meta.url), 'utf8');
+  return {
+    html: page.replace(/<script.*<\/script>|<link.*>/g, ''),
+    script: `import '../${folder}/${/main\.tsx?/.exec(page)}';`,
+  };
+}
+
+/** Each script's bundle, because most files deploy the same script in every test. */
+const bundles = new Map<string, Promise<string>>();
 
 /** An example's page and server, on a port that stays reserved while the server is down. */
 export class Deployment {
@@ -26,7 +46,10 @@ export class Deployment {
   refused = 0;
 
   static async open(example: App): Promise<Deployment> {
-    const deployment = new Deployment(example, await bundle(example.script));
+    const bundled = bundles.get(example.script) ?? bundle(example.script);
+    bundles.set(example.script, bundled);
+
+    const deployment = new Deployment(example, await bundled);
     deployment.start();
     await once(deployment.#listener.listen(0, '127.0.0.1'), 'listening');
     return deployment;

@@ -1,5 +1,4 @@
-import { readFileSync } from 'node:fs';
-import type { RequestListener, Server } from 'node:http';
+import type { Server } from 'node:http';
 import { WebSocketServer } from 'ws';
 import { readSnippet } from '../../test-support/snippet.mjs';
 import type { ChatRoom } from '../common/chat-room.ts';
@@ -10,18 +9,11 @@ import { recordDeliveries } from '../mqtt/test/record-deliveries.ts';
 import { createBackend as socketIo } from '../socket-io/server.ts';
 import { createBackend as trpc } from '../trpc/server.ts';
 import { createBackend as webSocket } from '../websocket/server.ts';
+import { type App, pageOf } from './deployment.ts';
 
-export interface SocketExample {
+/** An app whose script exposes its handle as `resource`. */
+export interface SocketExample extends App {
   readonly name: string;
-  readonly html: string;
-  /**
-   * The page's script, which exposes its handle as `resource`. Imports start at `examples/graphql`.
-   */
-  readonly script: string;
-  readonly createBackend: (room: ChatRoom) => {
-    handle: RequestListener;
-    attach?: (server: Server) => unknown;
-  };
   /** The messages that a page must list in order: all, those since it opened, or the latest. */
   readonly shows: 'all' | 'new' | 'latest';
   /**
@@ -98,12 +90,11 @@ function brokerOf(room: ChatRoom) {
 }
 
 function app(folder: string, handle: string) {
-  const page = readFileSync(new URL(`../${folder}/index.html`, import.meta.url), 'utf8');
+  const { html, script } = pageOf(folder);
   return {
     name: `examples/${folder}`,
-    html: page.replace(/<script.*<\/script>|<link.*>/g, ''),
-    script: `
-      import '../${folder}/${/main\.tsx?/.exec(page)}';
+    html,
+    script: `${script}
       import { ${handle} } from '../${folder}/${handle}.ts';
       globalThis.resource = ${handle}('ada');`,
     shows: 'all',

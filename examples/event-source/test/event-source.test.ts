@@ -1,17 +1,16 @@
-import type { ServerResponse } from 'node:http';
-import { networkInterfaces } from 'node:os';
+import type { RequestListener, ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
-import { expect, it, onTestFinished } from 'vitest';
-import { serve } from '../../common/serve.mjs';
-import { PATIENTLY, Tabs } from '../../common/tabs.ts';
+import { afterAll, expect, it, type TestContext } from 'vitest';
+import { launchHeadless } from '../../../test-support/browsers/chromium-fixture.ts';
+import { eventually, PATIENTLY, Tabs } from '../../common/tabs.ts';
+import { Deployment, pageOf } from '../../test/deployment.ts';
 import { createBackend } from '../server.ts';
 
-const external = Object.values(networkInterfaces())
-  .flatMap((infos) => infos ?? [])
-  .find(({ family, internal }) => family === 'IPv4' && !internal)?.address;
+const browser = await launchHeadless();
+afterAll(() => browser.close());
 
-async function start(host = 'localhost') {
+async function start(test: TestContext, host = 'localhost') {
   const { room, handle } = createBackend();
   const server = {
     /** The Last-Event-ID of each connection. */
@@ -21,22 +20,23 @@ async function start(host = 'localhost') {
     /** Answers connections instead of the backend while it is set. */
     fault: undefined as ((response: ServerResponse) => void) | undefined,
   };
-  const site = await serve('event-source', {
-    port: 0,
-    handle(request, response) {
-      if (request.url?.startsWith('/snapshot')) {
-        server.snapshots += 1;
-        handle(request, response);
-        return;
-      }
+  const intercept: RequestListener = (request, response) => {
+    if (request.url?.startsWith('/snapshot')) {
+      server.snapshots += 1;
+      handle(request, response);
+      return;
+    }
 
-      server.cursors.push(request.headers['last-event-id']);
-      if (server.fault) server.fault(response);
-      else handle(request, response);
-    },
+    server.cursors.push(request.headers['last-event-id']);
+    if (server.fault) server.fault(response);
+    else handle(request, response);
+  };
+  const site = await Deployment.open({
+    ...pageOf('event-source'),
+    createBackend: () => ({ handle: intercept }),
   });
-  const tabs = await Tabs.launch(String(site.local[0]).replace('localhost', host));
-  onTestFinished(async () => {
+  const tabs = await Tabs.inside(browser, site.url.replace('127.0.0.1', host));
+  test.onTestFinished(async () => {
     await tabs.close();
     await site.close();
   });
@@ -48,14 +48,14 @@ async function start(host = 'localhost') {
   return { server, tabs, trio, post, hasOneConnection };
 }
 
-function shows(page: Page, texts: string[]): Promise<void> {
-  return expect.poll(() => page.locator('li').allTextContents(), PATIENTLY).toEqual(texts);
+function shows(page: Page, texts: string[]): Promise<unknown> {
+  return eventually(async () => expect(await page.locator('li').allTextContents()).toEqual(texts));
 }
 
-// A LAN address without HTTPS is an insecure context.
-it('tabs share one EventSource on plain http and lose no events on failover', async () => {
-  const { server, tabs, trio, post, hasOneConnection } = await start(String(external));
+it('tabs share one EventSource on plain http and lose no events on failover', async (test) => {
+  const { server, tabs, trio, post, hasOneConnection } = await start(test, 'insecure.test');
   const [leader, ...followers] = trio;
+  expect(await leader.evaluate(() => isSecureContext)).toBe(false);
   await tabs.inject('closes', leader);
   post('after');
   for (const page of followers) await shows(page, ['before', 'after']);
@@ -64,8 +64,8 @@ it('tabs share one EventSource on plain http and lose no events on failover', as
 });
 
 // Chromium discards the messages to a page at a breakpoint, and a closed leader cannot resend them.
-it('a tab that is paused while the leader closes gets what it missed', async () => {
-  const { server, tabs, trio, post } = await start();
+it('a tab that is paused while the leader closes gets what it missed', async (test) => {
+  const { server, tabs, trio, post } = await start(test);
   const [leader, other, paused] = trio;
   const resume = await tabs.inject('hangs', paused);
   post('missed');
@@ -79,8 +79,8 @@ it('a tab that is paused while the leader closes gets what it missed', async () 
 });
 
 // The browser's own EventSource would report the previous event's ID for it.
-it('an event without an ID is delivered, and leaves the cursor where it was', async () => {
-  const { server, tabs, trio, post } = await start();
+it('an event without an ID is delivered, and leaves the cursor where it was', async (test) => {
+  const { server, tabs, trio, post } = await start(test);
   const [leader, other, last] = trio;
   await tabs.inject('closes', other);
   const connected = new Promise<ServerResponse>((resolve) => (server.fault = resolve));
@@ -100,8 +100,9 @@ it('an event without an ID is delivered, and leaves the cursor where it was', as
   expect(server.cursors.at(-1)).toBe('2');
 });
 
-it('a busy connection stays open although the server pings only when it is idle', async () => {
-  const { server, tabs, trio } = await start();
+// This test and the next wait for the recipe's watchdog together.
+it.concurrent('a busy connection stays open although the server pings only when it is idle', async (test) => {
+  const { server, tabs, trio } = await start(test);
   const [leader, ...others] = trio;
   for (const page of others) await tabs.inject('closes', page);
   server.fault = (response) => {
@@ -118,22 +119,22 @@ it('a busy connection stays open although the server pings only when it is idle'
   expect(server.cursors).toEqual([]);
 });
 
-it('a stream that sends its headers and then nothing is replaced', async () => {
-  const { server, tabs, trio, post } = await start();
+it.concurrent('a stream that sends its headers and then nothing is replaced', async (test) => {
+  const { server, tabs, trio, post } = await start(test);
   const [leader, ...followers] = trio;
   server.fault = (response) => {
     server.fault = undefined;
     response.writeHead(200, { 'content-type': 'text/event-stream' }).flushHeaders();
   };
   await tabs.inject('closes', leader);
-  await expect.poll(() => server.fault, PATIENTLY).toBeUndefined();
+  await eventually(() => expect(server.fault).toBeUndefined());
   post('after');
   await sleep(20_000); // the recipe's watchdog
   for (const page of followers) await shows(page, ['before', 'after']);
 });
 
-it('every tab loads a new snapshot after site data is cleared', async () => {
-  const { server, trio, post } = await start();
+it('every tab loads a new snapshot after site data is cleared', async (test) => {
+  const { server, trio, post } = await start(test);
   const [leader] = trio;
   const origin = new URL(leader.url()).origin;
   const session = await leader.context().newCDPSession(leader);

@@ -2,13 +2,15 @@ import { expect, it, onTestFinished } from 'vitest';
 import { ChatRoom } from '../../common/chat-room.ts';
 import { importServer, serve } from '../../common/serve.mjs';
 import { PATIENTLY, Tabs } from '../../common/tabs.ts';
+import { Deployment, pageOf } from '../../test/deployment.ts';
+import { createBackend } from '../server.ts';
 
 // Unless its client is disposed of, graphql-ws reconnects after a normal closure whatever its
 // options.
 it("a follower's mutation reaches every tab, before and after a normal closure", async () => {
-  const backend = (await importServer('graphql')).createBackend();
-  const site = await serve('graphql', { port: 0, ...backend });
-  const tabs = await Tabs.launch(String(site.local[0]));
+  const backend = createBackend();
+  const site = await Deployment.open({ ...pageOf('graphql'), createBackend: () => backend });
+  const tabs = await Tabs.launch(site.url);
   onTestFinished(async () => {
     await tabs.close();
     await site.close();

@@ -4,8 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ChatRoom } from '../../common/chat-room.ts';
-import { serve } from '../../common/serve.mjs';
 import { FAULTS, PATIENTLY, Tabs } from '../../common/tabs.ts';
+import { Deployment, pageOf } from '../../test/deployment.ts';
 import { createBackend } from '../server.ts';
 import { subscriptionsOf } from './subscriptions.ts';
 
@@ -14,8 +14,15 @@ declare const heard: unknown[];
 
 const room = new ChatRoom();
 const server = createBackend(room);
-const site = await serve('socket-io', { port: 0, attach: server.attach });
-const tabs = await Tabs.launch(String(site.local[0]));
+const { html, script } = pageOf('socket-io');
+const site = await Deployment.open({
+  html,
+  script: `${script}
+    import { chat, follow } from '../socket-io/chat.ts';
+    Object.assign(globalThis, { chat: chat('ada'), follow, heard: [] });`,
+  createBackend: () => server,
+});
+const tabs = await Tabs.launch(site.url);
 afterAll(async () => {
   await tabs.close();
   await site.close();
@@ -38,13 +45,10 @@ server.io.on('connection', (socket) =>
 async function open(topic: string): Promise<Page> {
   const [page] = (await tabs.open(1, `?topic=${topic}`)) as [Page];
   topics.set(page, topic);
-  await page.evaluate(`import('/socket-io/chat.ts').then(({ chat }) => {
-    Object.assign(globalThis, { chat: chat('ada'), heard: [] });
-    chat('ada').listen(({ text }) => heard.push(Number(text)), {
-      topic: '${topic}',
-      onGap: () => heard.push('gap'),
-      onError: (error) => heard.push(error.cause.message),
-    });
+  await page.evaluate(`void chat.listen(({ text }) => heard.push(Number(text)), {
+    topic: '${topic}',
+    onGap: () => heard.push('gap'),
+    onError: (error) => heard.push(error.cause.message),
   })`);
   await page.waitForFunction(() => heard.length > 0);
   return page;
@@ -155,13 +159,13 @@ it('follow() merges no history once it has been stopped', async () => {
     await page.evaluate('stopFollowing()');
     return mayRead(topic);
   };
-  const merges = await page.evaluate(`import('/socket-io/chat.ts').then(async ({ follow }) => {
+  const merges = await page.evaluate(`(async () => {
     let merges = 0;
     const stop = follow('ada', 'b', () => merges++);
     await new Promise((resolve) => (globalThis.stopFollowing = () => resolve(stop())));
     await chat.api.history('b'); // the server answers follow()'s request before this one
     return merges;
-  })`);
+  })()`);
   room.mayRead = mayRead;
   expect(merges).toBe(0);
 });

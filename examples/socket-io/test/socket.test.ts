@@ -2,15 +2,15 @@ import type { Page } from 'playwright-core';
 import { io } from 'socket.io-client';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { ChatRoom } from '../../common/chat-room.ts';
-import { serve } from '../../common/serve.mjs';
 import { FAULTS, PATIENTLY, Tabs } from '../../common/tabs.ts';
+import { Deployment, pageOf } from '../../test/deployment.ts';
 import { createBackend } from '../server.ts';
 import { subscriptionsOf } from './subscriptions.ts';
 
 const room = new ChatRoom();
 const server = createBackend(room);
-const site = await serve('socket-io', { port: 0, attach: server.attach });
-const tabs = await Tabs.launch(String(site.local[0]));
+const site = await Deployment.open({ ...pageOf('socket-io'), createBackend: () => server });
+const tabs = await Tabs.launch(site.url);
 afterAll(async () => {
   await tabs.close();
   await site.close();
@@ -86,8 +86,7 @@ it('a message is sent again, and stored once, if the connection drops before its
 
 /** Joins a room with a plain client. */
 async function joinAs(user: string, topic: string) {
-  const origin = new URL(String(site.local[0])).origin;
-  const socket = io(origin, { transports: ['websocket'], forceNew: true });
+  const socket = io(site.url, { transports: ['websocket'], forceNew: true });
   onTestFinished(() => void socket.close());
   await new Promise<void>((resolve) => socket.once('connect', resolve));
   // The example has one login at a time, and changing it would lock the tabs out.
@@ -122,7 +121,7 @@ it('a second tab lists the members that the server sent before it opened', async
 
 it('the server survives malformed requests, and stores nothing in a refused room', async () => {
   room.mayRead = async (topic) => topic !== 'staff';
-  const socket = io(new URL(String(site.local[0])).origin, { transports: ['websocket'] });
+  const socket = io(site.url, { transports: ['websocket'] });
   for (const event of ['join', 'leave', 'history', 'send'])
     socket.emit(event).emit(event, { toString: 1 }, null, () => undefined);
   await socket.emitWithAck('send', 'forbidden', { topic: 'staff', text: 'Hello' });
