@@ -11,10 +11,15 @@ import { headlessOptions } from '../../../test-support/browsers/chromium-options
 import { root } from '../../../test-support/programs/workspace.mjs';
 import { PATIENTLY } from '../../common/tabs.ts';
 import { forgePresence, MALFORMED_PRESENCES, roomOf } from '../../react-flow/test/modified-page.ts';
+import { buildExample } from './build.ts';
 
 const GONE = 'This board has been deleted, or is not shared with you';
 /** A test starts the example up to three times. */
 const SLOW = { timeout: 300_000 };
+
+/** Compiles everything at each start, so only the first test uses it. */
+const DEV_SERVER = 'examples/express-rooms/start.mjs';
+const builtServer = await buildExample();
 
 let browser: Browser;
 beforeAll(async () => {
@@ -33,8 +38,8 @@ function createDataFolder(): string {
   return folder;
 }
 
-async function start(variables: Record<string, string>) {
-  const child = spawn(process.execPath, ['examples/express-rooms/start.mjs'], {
+async function start(variables: Record<string, string>, script = builtServer) {
+  const child = spawn(process.execPath, [script], {
     cwd: root,
     env: { ...process.env, NODE_ENV: 'development', DATABASE_URL: '', PORT: '0', ...variables },
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -102,8 +107,6 @@ async function controlNetwork(page: Page) {
   const sockets: WebSocketRoute[] = [];
   let isOffline = false;
   await page.routeWebSocket(/./, (socket) => {
-    // Vite's socket is left unanswered, or it would reload the page when the server restarts.
-    if (!socket.url().includes('/rooms/')) return;
     if (isOffline) void socket.close();
     else sockets.push(socket, socket.connectToServer());
   });
@@ -155,7 +158,7 @@ function forgeCall(page: Page, cluster: string, user: string, token?: string) {
 
 it('shares, keeps and deletes a board without a database', SLOW, async () => {
   const DATA_DIR = createDataFolder();
-  const { origin, stop } = await start({ DATA_DIR });
+  const { origin, stop } = await start({ DATA_DIR }, DEV_SERVER);
 
   // Ada logs in, creates a board and shares it. Vite's socket works beside the rooms.
   const ada = await openDevice(origin);
