@@ -21,6 +21,8 @@ export interface SocketExample extends App {
    * in order.
    */
   readonly sent?: (room: ChatRoom) => readonly string[];
+  /** Whether it handles its socket just as the README's snippet does, so fewer faults suffice. */
+  readonly isVariant?: boolean;
   /** Whether a test can get its messages from `resource.listen()`. */
   readonly hasEvents?: boolean;
   /** Whether it notices a silent connection. The snippets are too short for that, and say so. */
@@ -49,9 +51,9 @@ const brokers = new WeakMap<ChatRoom, { broker: ReturnType<typeof startBroker>; 
 /** Every example in the repository that shares a connection to a server. */
 export const SOCKET_EXAMPLES: readonly SocketExample[] = [
   snippet('README.md', 'feed'),
-  snippet('docs/index.md', 'price'),
-  snippet('packages/react/README.md', 'price', MOUNT_PRICE),
-  snippet('docs/guide/websocket.md', "chat('ada')"),
+  { ...snippet('docs/index.md', 'price'), isVariant: true },
+  { ...snippet('packages/react/README.md', 'price', MOUNT_PRICE), isVariant: true },
+  { ...snippet('docs/guide/websocket.md', "chat('ada')"), isVariant: true },
   {
     ...app('websocket', 'chat'),
     createBackend: webSocket,
