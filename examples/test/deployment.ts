@@ -44,6 +44,8 @@ export class Deployment {
   #server: Server | undefined;
   /** How many connections arrived while the server was down. */
   refused = 0;
+  /** How many times the tabs of a feed have asked for a snapshot. */
+  snapshots = 0;
 
   static async open(example: App): Promise<Deployment> {
     const bundled = bundles.get(example.script) ?? bundle(example.script);
@@ -68,6 +70,7 @@ export class Deployment {
     this.#server = createServer((request, response) => {
       const { url = '', headers, socket } = request;
       if (headers.accept === 'text/event-stream') this.#feeds.add(socket);
+      if (url.includes('snapshot')) this.snapshots += 1;
       if (url.startsWith('/api/')) {
         request.url = url.slice('/api'.length);
         return handle(request, response);

@@ -11,7 +11,6 @@ type Interceptor = (request: IncomingMessage, response: ServerResponse, next: ()
 /** Deploys a recipe that loads a snapshot and then follows a cursor, until the test ends. */
 export async function startFeed(browser: Browser, folder: string) {
   const example = SOCKET_EXAMPLES.find(({ name }) => name.endsWith(`/${folder}`)) as SocketExample;
-  const requests = { snapshots: 0, streams: 0 };
   const interceptors = { snapshots: [] as Interceptor[], streams: [] as Interceptor[] };
 
   const server = await Deployment.open({
@@ -24,8 +23,6 @@ export async function startFeed(browser: Browser, folder: string) {
       return {
         handle(request, response) {
           const kind = request.url?.includes('snapshot') ? 'snapshots' : 'streams';
-          requests[kind] += 1;
-
           const intercept = interceptors[kind].shift();
           if (intercept) intercept(request, response, () => handle(request, response));
           else handle(request, response);
@@ -61,5 +58,5 @@ export async function startFeed(browser: Browser, folder: string) {
     await expectInSync(pages);
   }
 
-  return { server, tabs, requests, interceptors, expectInSync, withTraffic };
+  return { server, tabs, interceptors, expectInSync, withTraffic };
 }

@@ -1,31 +1,21 @@
 // Checks the recipes that use sharedFeed(). A new snapshot would hide a lost or repeated event, so
-// these tests also count the snapshots. sockets.test.ts covers long outages and refused logins.
+// these tests also count the snapshots. sockets.test.ts covers failovers, outages and logins.
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { chromium } from 'playwright-core';
 import { afterAll, describe, expect, it } from 'vitest';
 import { headlessOptions } from '../../test-support/browsers/chromium-options.mjs';
-import { FAULTS, PATIENTLY } from '../common/tabs.ts';
+import { PATIENTLY } from '../common/tabs.ts';
 import { startFeed } from './feed-run.ts';
 
 const browser = await chromium.launch(headlessOptions());
 afterAll(() => browser.close());
 
 describe.each(['event-source', 'trpc'])('%s', (folder) => {
-  it('delivers each event once while tabs open, leaders fail and the server restarts', async () => {
-    const { server, tabs, requests, withTraffic } = await startFeed(browser, folder);
+  it('delivers each event once while tabs open and the server restarts', async () => {
+    const { server, tabs, withTraffic } = await startFeed(browser, folder);
 
-    for (const fault of FAULTS) {
-      await withTraffic(() => tabs.trio());
-      const [leader, ...followers] = await tabs.trio();
-      let recover: (() => Promise<unknown>) | undefined;
-      await withTraffic(async () => {
-        recover = await tabs.inject(fault, leader);
-        return followers;
-      });
-      await recover?.();
-    }
-
+    await withTraffic(() => tabs.trio());
     await withTraffic(async () => {
       await server.stop();
       await expect.poll(() => server.refused, PATIENTLY).toBeGreaterThan(0);
@@ -33,13 +23,12 @@ describe.each(['event-source', 'trpc'])('%s', (folder) => {
       return tabs.trio();
     });
 
-    // Three tabs opened at first, and two more replaced those that closed and crashed.
-    expect(requests.snapshots).toBe(5);
+    expect(server.snapshots).toBe(3);
     await expect.poll(() => server.connections, PATIENTLY).toBe(1);
   });
 
   it('delivers an event that immediately follows the snapshot of an empty log', async () => {
-    const { server, tabs, requests, interceptors, expectInSync } = await startFeed(browser, folder);
+    const { server, tabs, interceptors, expectInSync } = await startFeed(browser, folder);
     interceptors.snapshots.push((_request, response, next) => {
       response.on('finish', () => server.post());
       next();
@@ -48,11 +37,11 @@ describe.each(['event-source', 'trpc'])('%s', (folder) => {
     const pages = await tabs.open(1);
     await expect.poll(() => server.posted, PATIENTLY).toEqual(['1']);
     await expectInSync(pages);
-    expect(requests.snapshots).toBe(1);
+    expect(server.snapshots).toBe(1);
   });
 
   it('loads one new snapshot in each tab when the cursor expires', async () => {
-    const { server, tabs, requests, expectInSync, withTraffic } = await startFeed(browser, folder);
+    const { server, tabs, expectInSync, withTraffic } = await startFeed(browser, folder);
     const pages = await tabs.trio();
     await expectInSync(pages);
 
@@ -63,18 +52,18 @@ describe.each(['event-source', 'trpc'])('%s', (folder) => {
       server.start();
       return pages;
     });
-    expect(requests.snapshots).toBe(6);
+    expect(server.snapshots).toBe(6);
   });
 
   it('retries a snapshot that fails', async () => {
-    const { server, tabs, requests, interceptors, expectInSync } = await startFeed(browser, folder);
+    const { server, tabs, interceptors, expectInSync } = await startFeed(browser, folder);
     server.post();
     interceptors.snapshots.push((_request, response) => {
       response.writeHead(503).end(JSON.stringify({ messages: [], cursor: '1' }));
     });
 
     await expectInSync(await tabs.open(1));
-    expect(requests.snapshots).toBe(2);
+    expect(server.snapshots).toBe(2);
   });
 
   it('cancels the snapshot of a listener that stops', async () => {

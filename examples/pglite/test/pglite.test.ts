@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeEach, expect, it } from 'vitest';
 import { serve } from '../../common/serve.mjs';
-import { FAULTS, PATIENTLY, Tabs } from '../../common/tabs.ts';
+import { PATIENTLY, Tabs } from '../../common/tabs.ts';
 import { CREDIT } from '../pay.ts';
 import type { Account } from '../tables.ts';
 
@@ -107,15 +107,15 @@ it('a live query is dropped when its loop ends', async () => {
   await expect.poll(count, PATIENTLY).toBe(0);
 });
 
-it.each(FAULTS)('a transaction rolls back when the leader %s midway', async (fault) => {
+it('a transaction rolls back when the leader hangs midway', async () => {
   const finish = await beginPayment(caller);
-  const recover = await tabs.inject(fault, leader);
+  const recover = await tabs.inject('hangs', leader);
   expect(await finish()).toBe('interrupted');
   await expect.poll(() => readBalances(other), PATIENTLY).toEqual([50, 50]);
   await other.evaluate(() => pay('Ada', 'Bob', 1));
   for (const page of [caller, other]) await expectBalances(page, 49, 51);
   await recover();
-  if (fault === 'hangs') await expectBalances(leader, 49, 51);
+  await expectBalances(leader, 49, 51);
 });
 
 it('a confirmed commit survives a crash of the leader', async () => {

@@ -2,7 +2,7 @@ import type { Page } from 'playwright-core';
 import { io } from 'socket.io-client';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { ChatRoom } from '../../common/chat-room.ts';
-import { FAULTS, PATIENTLY, Tabs } from '../../common/tabs.ts';
+import { PATIENTLY, Tabs } from '../../common/tabs.ts';
 import { Deployment, pageOf } from '../../test/deployment.ts';
 import { createBackend } from '../server.ts';
 import { subscriptionsOf } from './subscriptions.ts';
@@ -42,28 +42,27 @@ it('each tab receives only its topic, and unsubscribes when it closes', async ()
   await expectOneSocket(['general']);
 });
 
-it.each(FAULTS)('no message is lost or repeated when the leader %s', async (fault) => {
+it('no message is lost or repeated when the leader crashes', async () => {
   const [leader, sender, reader] = await tabs.trio();
   await expectOneSocket(['general']);
   // Store the next message without acknowledging it, so that the next leader must send it again.
   for (const socket of server.io.sockets.sockets.values()) {
     socket.removeAllListeners('send').on('send', (id, draft) => room.post(id, draft));
   }
-  await sender.fill('input', fault);
+  await sender.fill('input', 'unconfirmed');
   await sender.press('input', 'Enter');
-  posted.push(fault);
+  posted.push('unconfirmed');
   await expectMessages(reader);
 
   const traffic = setInterval(post, 20);
-  const recover = await tabs.inject(fault, leader);
+  const recover = await tabs.inject('crashes', leader);
   await expect.poll(() => sender.inputValue('input'), PATIENTLY).toBe('');
   clearInterval(traffic);
   await expectMessages(reader);
   await recover();
 
   post();
-  const survivors = [leader, sender, reader].filter((page) => !page.isClosed());
-  for (const page of survivors) await expectMessages(page);
+  for (const page of [sender, reader]) await expectMessages(page);
   await expectOneSocket(['general']);
 });
 

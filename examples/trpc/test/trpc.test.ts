@@ -24,7 +24,7 @@ function endWith(code?: TRPCError['code']) {
 }
 
 it('resumes after a subscription completes, throws, or meets a failing proxy', async () => {
-  const { server, tabs, requests, interceptors, expectInSync } = await startFeed(browser, 'trpc');
+  const { server, tabs, interceptors, expectInSync } = await startFeed(browser, 'trpc');
   const pages = await tabs.open(2);
   await expectInSync(pages);
 
@@ -35,11 +35,11 @@ it('resumes after a subscription completes, throws, or meets a failing proxy', a
   await expectInSync(pages);
 
   expect(interceptors.streams).toEqual([]);
-  expect(requests.snapshots).toBe(2);
+  expect(server.snapshots).toBe(2);
 });
 
 it('stops when the login is refused, and catches up after the next one', async () => {
-  const { server, tabs, requests, interceptors, expectInSync } = await startFeed(browser, 'trpc');
+  const { server, tabs, interceptors, expectInSync } = await startFeed(browser, 'trpc');
   const pages = await tabs.open(2);
   await expectInSync(pages);
 
@@ -58,7 +58,7 @@ it('stops when the login is refused, and catches up after the next one', async (
     await pages[1]?.click('#login');
     await expectInSync(pages);
   }
-  expect(requests.snapshots).toBe(2);
+  expect(server.snapshots).toBe(2);
 });
 
 // Doyen drops recent repeats, so a page would not reveal that the server sends them.
