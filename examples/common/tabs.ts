@@ -9,6 +9,9 @@ export const FAULTS = ['closes', 'crashes', 'hangs'] as const;
 /** Options for `expect.poll()` that allow for a failover on a busy machine. */
 export const PATIENTLY = { timeout: 30_000 };
 
+/** Chromium paints in software here, so a growing list is cheaper when it is out of view. */
+const viewport = { width: 400, height: 200 };
+
 /** Retries `check` until it passes. Unlike `expect.poll()`, this works in concurrent tests. */
 export function eventually(check: () => unknown): Promise<unknown> {
   return vi.waitFor(check, { ...PATIENTLY, interval: 250 });
@@ -22,13 +25,16 @@ export class Tabs {
 
   static async launch(url: string): Promise<Tabs> {
     const folder = await mkdtemp(path.join(tmpdir(), 'doyen-example-'));
-    const context = await chromium.launchPersistentContext(folder, headlessOptions());
+    const context = await chromium.launchPersistentContext(folder, {
+      ...headlessOptions(),
+      viewport,
+    });
     return new Tabs(context, folder, url);
   }
 
   /** Opens tabs in a separate profile of a running browser. */
   static async inside(browser: Browser, url: string): Promise<Tabs> {
-    return new Tabs(await browser.newContext(), undefined, url);
+    return new Tabs(await browser.newContext({ viewport }), undefined, url);
   }
 
   private constructor(context: BrowserContext, folder: string | undefined, url: string) {
@@ -47,6 +53,9 @@ export class Tabs {
         () =>
           Reflect.get(globalThis, 'node')?.leadership.current ||
           document.querySelector('[data-status=ready]'),
+        undefined,
+        // The default would make the browser render frames for as long as it waits.
+        { polling: 50 },
       );
       pages.push(page);
     }
