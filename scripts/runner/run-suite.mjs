@@ -16,9 +16,14 @@ const PROGRESS_REPORTER = path.join(import.meta.dirname, 'progress-reporter.mjs'
  * behind.
  *
  * @param {Pick<import('./suites.mjs').Suite, 'name' | 'script' | 'filters'>} suite
- * @param {{ cwd: string, maxSilenceMs: number, print: (line: string) => void }} options
+ * @param {object} options
+ * @param {string} options.cwd
+ * @param {number} options.limitMs
+ * @param {number} options.maxSilenceMs
+ * @param {(line: string) => void} options.print
  */
-export async function runSuite({ name, script, filters = [] }, { cwd, maxSilenceMs, print }) {
+export async function runSuite({ name, script, filters = [] }, options) {
+  const { cwd, limitMs, maxSilenceMs, print } = options;
   const scratch = mkdtempSync(path.join(tmpdir(), 'doyen-test-'));
   const removeScratch = () => rmSync(scratch, { recursive: true, force: true });
   process.once('exit', removeScratch);
@@ -29,26 +34,26 @@ export async function runSuite({ name, script, filters = [] }, { cwd, maxSilence
   const { file, args, env, shell, readTally } = script
     ? npm(script, report)
     : vitest(name, filters, report);
-  let timeout = `was silent for ${Math.round(maxSilenceMs / 1000)} s`;
+  let verdict = 'hung';
   const { code, timedOut } = await command(file, args, {
     cwd,
-    limitMs: maxSilenceMs,
-    isSilenceLimit: true,
+    limitMs,
+    maxSilenceMs,
     shell,
     env: { ...env, DOYEN_WORKERS: workers },
     quiet: true,
     onLine: (line) => print(stripVTControlCharacters(line)),
     onTimeout: async () => {
-      print(`The suite ${timeout}. If this machine is just slow, set DOYEN_PATIENCE=3.`);
+      print('The suite has hung. If this machine is just slow, set DOYEN_PATIENCE=3.');
       const files = await interruptWorkers(workers, print);
-      if (files.length > 0) timeout += ` in ${files.join(', ')}`;
+      if (files.length > 0) verdict += ` in ${files.join(', ')}`;
     },
   });
 
   const tally = readTally(report);
   removeScratch();
   process.off('exit', removeScratch);
-  if (timedOut) tally.fail(`${name}: ${timeout}`);
+  if (timedOut) tally.fail(`${name}: ${verdict}`);
   else if (code !== 0 && tally.failed.length === 0) tally.fail(`${name}: exited with code ${code}`);
   else if (tally.isEmpty) tally.passed += 1;
   return tally;

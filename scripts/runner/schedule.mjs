@@ -6,6 +6,8 @@ import { inspect } from 'node:util';
 
 /** Several times as long as the slowest test takes. */
 const MAX_SILENCE_MS = 300_000;
+/** Several times as long as the slowest suite takes. It ends one that hangs but keeps printing. */
+const MAX_TOTAL_MS = 3_600_000;
 
 /**
  * Runs the CPU-bound suites, and only then those with real deadlines, which would otherwise miss
@@ -46,15 +48,15 @@ export async function schedule(suites, run, availableCores = availableParallelis
 }
 
 /**
- * How long a suite may print nothing before it counts as hung. One that still reports results is
- * merely slow, so its total time has no limit.
+ * How long a suite may print nothing, and how long it may run, before it counts as hung.
  *
  * @param {Pick<Suite, 'isRandomized'>} suite
  */
-export function maxSilenceMs({ isRandomized }) {
+export function limitsOf({ isRandomized }) {
   const schedules = isRandomized ? factor('DOYEN_SCHEDULES') : 1;
   // A longer delay overflows setTimeout(), which then fires immediately.
-  return Math.min(MAX_SILENCE_MS * schedules * factor('DOYEN_PATIENCE'), 2 ** 31 - 1);
+  const scale = (ms) => Math.min(ms * schedules * factor('DOYEN_PATIENCE'), 2 ** 31 - 1);
+  return { maxSilenceMs: scale(MAX_SILENCE_MS), limitMs: scale(MAX_TOTAL_MS) };
 }
 
 function factor(variable) {

@@ -8,14 +8,14 @@ import { runSuite } from '../runner/run-suite.mjs';
 
 const cwd = fileURLToPath(new URL('broken-suites', import.meta.url));
 /** Several times what these suites need to reach their fault. */
-const LIMIT_MS = 20_000;
+const MAX_SILENCE_MS = 20_000;
 
 async function run(name: string, script?: string[]) {
   const lines: string[] = [];
   const print = (line: string) => void lines.push(line);
   const { failed } = await runSuite(
     { name, ...(script && { script }) },
-    { cwd, maxSilenceMs: LIMIT_MS, print },
+    { cwd, maxSilenceMs: MAX_SILENCE_MS, limitMs: 10 * MAX_SILENCE_MS, print },
   );
   const output = lines.join('\n');
   return { failed, output, port: Number(/listening on (\d+)/.exec(output)?.[1]) };
@@ -43,20 +43,20 @@ async function interrupt([file = '', ...args]: string[], signal: NodeJS.Signals)
 describe.runIf(process.platform !== 'win32')('a suite', () => {
   test.concurrent('in an endless loop is ended with its file and stack', async () => {
     const { failed, output, port } = await run('endless-loop');
-    expect(failed).toContain('endless-loop: was silent for 20 s in endless-loop.ts');
+    expect(failed).toContain('endless-loop: hung in endless-loop.ts');
     expect(output).toMatch(/Still running: endless-loop\.ts.*at spinForever /s);
     await expectClosed(port);
   });
 
   test.concurrent('that is blocked in native code is ended with its file', async () => {
     const { failed, output } = await run('native-call');
-    expect(failed).toEqual(['native-call: was silent for 20 s in native-call.ts']);
+    expect(failed).toEqual(['native-call: hung in native-call.ts']);
     expect(output).toContain('blocked in native code');
   });
 
   test.concurrent('that hangs in Playwright is ended, and its test is named', async () => {
     const { failed, output } = await run('browser', ['test:endless']);
-    expect(failed).toEqual(['browser: was silent for 20 s']);
+    expect(failed).toEqual(['browser: hung']);
     expect(output).toContain('never ends in Playwright');
   });
 

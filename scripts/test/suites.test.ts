@@ -5,7 +5,7 @@ import { tool } from '../../test-support/programs/workspace.mjs';
 import { files, root } from '../../test-support/source.ts';
 import { suiteOf } from '../runner/patterns.mjs';
 import { PACKAGES, parseSelection, plan, select } from '../runner/plan.mjs';
-import { maxSilenceMs, schedule } from '../runner/schedule.mjs';
+import { limitsOf, schedule } from '../runner/schedule.mjs';
 import { SUITES } from '../runner/suites.mjs';
 
 /** Every test file and its suite, according to Vitest. */
@@ -200,7 +200,7 @@ describe('scheduling', () => {
     onTestFinished(() => void vi.unstubAllEnvs());
     const limits = (schedules: string) => {
       vi.stubEnv('DOYEN_SCHEDULES', schedules);
-      return [true, false].map((isRandomized) => maxSilenceMs({ isRandomized }));
+      return [true, false].map((isRandomized) => limitsOf({ isRandomized }).maxSilenceMs);
     };
     const [usual = 0] = limits('1');
     expect(limits('8')).toEqual([8 * usual, usual]);

@@ -37,6 +37,11 @@ test('kills the whole process group on timeout', async () => {
   await expect.poll(() => connection(port), { timeout: 5_000 }).toBe('ECONNREFUSED');
 }, 60_000);
 
+test('ends a program that never stops printing', async () => {
+  const ended = await node('setInterval(() => console.log("still here"), 10)', 1000);
+  expect(ended.timedOut).toBe(true);
+});
+
 test('returns exit code 127 for a missing program', async () => {
   const ended = await command('/nowhere/doyen', [], { limitMs: LIMIT_MS, quiet: true });
   expect(ended.code).toBe(127);

@@ -15,18 +15,18 @@ const hasProcessGroups = process.platform !== 'win32';
  * @param {string[]} args
  * @param {object} options
  * @param {number} options.limitMs
- * @param {boolean} [options.isSilenceLimit] Restarts `limitMs` whenever output is captured.
+ * @param {number} [options.maxSilenceMs] Also times out if no output is captured for this long.
  * @param {string} [options.cwd]
  * @param {Record<string, string | undefined>} [options.env]
  * @param {boolean} [options.shell] Runs it through a shell, without escaping the arguments.
  * @param {boolean} [options.quiet] Captures the output instead of printing it.
  * @param {(line: string) => void} [options.onLine] Receives each captured line.
- * @param {() => Promise<void>} [options.onTimeout] Runs after `limitMs`, while the program is still
+ * @param {() => Promise<void>} [options.onTimeout] Runs after a timeout, while the program is still
  * alive.
  * @returns {Promise<{ code: number, output: string, timedOut: boolean }>}
  */
 export function command(file, args, options) {
-  const { limitMs, isSilenceLimit, cwd, env, shell, quiet, onLine, onTimeout } = options;
+  const { limitMs, maxSilenceMs = limitMs, cwd, env, shell, quiet, onLine, onTimeout } = options;
   // With a shell, Node 24 and later print a deprecation warning for separate arguments.
   const child = spawn(shell ? [file, ...args].join(' ') : file, shell ? [] : args, {
     cwd,
@@ -36,21 +36,27 @@ export function command(file, args, options) {
     shell,
   });
   const killGroup = superviseGroup(child);
+
   let output = '';
   for (const input of quiet ? [child.stdout, child.stderr] : []) {
     input.on('data', (chunk) => {
       output += chunk;
-      if (isSilenceLimit && !timeout) limit.refresh();
+      silence.refresh();
     });
     if (onLine) createInterface({ input }).on('line', onLine);
   }
+
   let timeout;
-  const limit = setTimeout(() => {
-    timeout = Promise.resolve(onTimeout?.()).finally(killGroup);
-  }, limitMs);
+  const timeOut = () => {
+    timeout ??= Promise.resolve(onTimeout?.()).finally(killGroup);
+  };
+  const limit = setTimeout(timeOut, limitMs);
+  const silence = setTimeout(timeOut, maxSilenceMs);
+
   return new Promise((resolve) => {
     const end = async (code) => {
       clearTimeout(limit);
+      clearTimeout(silence);
       await timeout;
       resolve({ code, output, timedOut: timeout !== undefined });
     };
