@@ -6,7 +6,9 @@ import { agree, expect, test } from './tabs.ts';
 /** Thousands of small tiles, so that the picture outlasts each test. */
 const ENDLESS_WORK = '?peers=0&tile=16&iterations=100000';
 
-test('Close, Crash and Hang on a leading peer each cause a failover', async ({ tabs }) => {
+test('Close, Crash and Hang on a leading peer each cause a failover that loses no tile', async ({
+  tabs,
+}) => {
   tabs.expectedErrors = /leader-stalled/;
   const tab = await tabs.open({ query: '?peers=4&picture=small&tile=64&iterations=20' });
   await expect.poll(() => tab.members()).toHaveLength(5);
@@ -16,18 +18,19 @@ test('Close, Crash and Hang on a leading peer each cause a failover', async ({ t
     // Peers lead in preference to their tab.
     const { leader, epoch } = await tab.leadership();
     const victim = String(leader);
+    const before = await acceptedTiles(tab);
     const row = tab.page.locator(`[data-peer="${victim}"]`);
     await row.getByRole('button', { name: fault }).click();
     await expect.poll(async () => (await tab.leadership()).epoch).toBeGreaterThan(epoch);
-    await contributesToNewPicture(tab, await tab.id());
 
     if (fault === 'Hang') {
       await expect(row.getByRole('button', { name: fault })).toBeEnabled();
-      await contributesToNewPicture(tab, victim);
     } else {
       await expect(row).toHaveCount(0);
       await expect.poll(() => tab.members()).not.toContain(victim);
     }
+    await expect.poll(() => acceptedTiles(tab)).toEqual(expect.arrayContaining(before));
+    await contributesToNewPicture(tab, fault === 'Hang' ? victim : await tab.id());
   }
 });
 

@@ -123,6 +123,19 @@ describe.runIf(process.platform === 'linux').each([
     expect(await caller.evaluate(() => page.db.api.previous())).toBe(7);
   });
 
+  it('H1: a cleanup function runs before its worker is terminated', async () => {
+    const tab = await open('cleanup');
+    await tab.evaluate(() => page.db.reopen({ force: true }));
+    await expect.poll(() => events, EVENTUALLY).toEqual(['cleaned']);
+  });
+
+  it('H10: fail() sends what it can of an error that cannot be cloned', async () => {
+    const tab = await open('response');
+    await tab.evaluate(() => page.settle(page.db.api.failWithResponse()));
+    const status = () => tab.evaluate(() => Object(page.db.getSnapshot().error?.cause).status);
+    await expect.poll(status, EVENTUALLY).toBe(401);
+  });
+
   const faults: Record<string, (leader: TestTab) => Promise<void>> = {
     closed: (leader) => leader.close(),
     // A crash ends WebKit's driver session, and only Chromium can freeze a tab.
@@ -263,19 +276,6 @@ describe.runIf(process.platform === 'linux').each([
     await expect
       .poll(() => tab.evaluate(() => page.heard), EVENTUALLY)
       .toEqual(['hello', 'gap', 'hello']);
-  });
-
-  it('H1: a cleanup function runs before its worker is terminated', async () => {
-    const tab = await open('cleanup');
-    await tab.evaluate(() => page.db.reopen({ force: true }));
-    await expect.poll(() => events, EVENTUALLY).toEqual(['cleaned']);
-  });
-
-  it('H10: fail() sends what it can of an error that cannot be cloned', async () => {
-    const tab = await open('response');
-    await tab.evaluate(() => page.settle(page.db.api.failWithResponse()));
-    const status = () => tab.evaluate(() => Object(page.db.getSnapshot().error?.cause).status);
-    await expect.poll(status, EVENTUALLY).toBe(401);
   });
 
   it('H7a: sends calls in batches, and runs each once and in order', async () => {
