@@ -21,6 +21,7 @@ const LIMITS = { joinsPerIpPerMin: 1_000, maxSocketsPerIp: 256 };
  * @property {readonly string[]} network URLs for other machines
  * @property {() => void} startSignaling
  * @property {() => Promise<void>} stopSignaling keeps serving the pages
+ * @property {() => number} countMembers across all signaling rooms
  * @property {FeedServer} feed
  * @property {SyncServer} sync
  * @property {() => Promise<void>} close ends every connection
@@ -62,6 +63,7 @@ export async function startDemo({ port = 5173, dev = false, hasStun = false } = 
     network: site.resolvedUrls?.network ?? [],
     startSignaling: () => signaling.start(),
     stopSignaling: () => signaling.stop(),
+    countMembers: () => signaling.countMembers(),
     feed,
     sync,
     close: async () => {
@@ -136,5 +138,9 @@ class SwitchableSignaling {
   /** Clients may all reconnect immediately: the demo has too few to overload the server. */
   stop() {
     return this.#signaling.close({ spreadMs: 0 });
+  }
+
+  countMembers() {
+    return this.#signaling.metrics().members;
   }
 }

@@ -1,5 +1,33 @@
 import { agree, expect, test } from './tabs.ts';
 
+declare global {
+  /** How often the leader has changed since a test began to count. */
+  var changes: number;
+}
+
+test('W5, E10: leadership is stable during a signaling outage, and tabs can join afterward', async ({
+  tabs,
+  demo,
+}) => {
+  tabs.expectedErrors = /WebSocket connection to/;
+  const all = await tabs.openMany(3);
+  const before = await agree(all);
+  await all[0]?.page.evaluate(() => {
+    globalThis.changes = 0;
+    globalThis.doyen?.leadership.addEventListener('change', () => {
+      globalThis.changes += 1;
+    });
+  });
+  await demo.stopSignaling();
+  await all[1]?.hasCompleted();
+  demo.startSignaling();
+  // Wait for the tabs to reconnect. A new tab would otherwise find an empty room and elect itself.
+  await expect.poll(() => demo.countMembers()).toBe(3);
+  const late = await tabs.open();
+  expect(await agree([...all, late])).toEqual(before);
+  expect(await all[0]?.page.evaluate(() => globalThis.changes)).toBe(0);
+});
+
 test('M4: another tab relays for a cut link, and no member is evicted', async ({ tabs }) => {
   const [a, b, c] = await tabs.openMany(3);
   if (!a || !b || !c) throw new Error('three tabs');
