@@ -79,7 +79,7 @@ export function select(suites, { all = false, extra = false, names = [], except 
     const problem =
       packages.length > 0
         ? `no tests of ${packages.join(' or ')} are in a suite named "${unknown}"`
-        : `"${unknown}" is not a suite`;
+        : `"${unknown}" is neither a suite nor a package`;
     const choices = `Suites: ${known.join(', ')}.\nPackages: ${PACKAGES.join(', ')}.`;
     throw new RangeError(`${problem}.\n${choices}`);
   }

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { command } from '../../test-support/programs/command.mjs';
 import { tool } from '../../test-support/programs/workspace.mjs';
-import { playwrightTally, Tally, vitestTally } from './tally.mjs';
+import { EXCERPT_LINES, playwrightTally, Tally, vitestTally } from './tally.mjs';
 
 /** How long an interrupted worker has to print its stack. */
 const STACK_MS = 2000;
@@ -35,7 +35,7 @@ export async function runSuite({ name, script, filters = [] }, options) {
     ? npm(script, report)
     : vitest(name, filters, report);
   let verdict = 'hung';
-  const { code, timedOut } = await command(file, args, {
+  const { code, output, timedOut } = await command(file, args, {
     cwd,
     limitMs,
     maxSilenceMs,
@@ -53,9 +53,16 @@ export async function runSuite({ name, script, filters = [] }, options) {
   const tally = readTally(report);
   removeScratch();
   process.off('exit', removeScratch);
-  if (timedOut) tally.fail(`${name}: ${verdict}`);
-  else if (code !== 0 && tally.failed.length === 0) tally.fail(`${name}: exited with code ${code}`);
-  else if (tally.isEmpty) tally.passed += 1;
+
+  if (timedOut) {
+    tally.fail(`${name}: ${verdict}`);
+  } else if (code !== 0 && tally.failed.length === 0) {
+    // A script such as the type check has no report, so its last lines stand in for the error.
+    const lastLines = output.split('\n').filter(Boolean).slice(-EXCERPT_LINES);
+    tally.fail(`${name}: exited with code ${code}`, lastLines.join('\n'));
+  } else if (tally.isEmpty) {
+    tally.passed += 1;
+  }
   return tally;
 }
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 
-const EXCERPT_LINES = 20;
+export const EXCERPT_LINES = 20;
 
 /** The results of one or more test suites. */
 export class Tally {

@@ -3,5 +3,5 @@
 import { Server } from 'node:net';
 
 Server.prototype.listen = () => {
-  throw new Error('A simulation suite cannot start a server. Name this file NAME.io.test.ts.');
+  throw new Error('This suite cannot start a server. Name this file NAME.io.test.ts.');
 };
