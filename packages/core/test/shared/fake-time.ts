@@ -31,6 +31,13 @@ export function fakeTabsAndTime() {
   return { tabs, warn, pass, finish };
 }
 
+/** Returns a function that fires the `online` event in the tabs that are opened from now on. */
+export function stubOnline(): () => void {
+  const window = new EventTarget();
+  vi.stubGlobal('addEventListener', window.addEventListener.bind(window));
+  return () => void window.dispatchEvent(new Event('online'));
+}
+
 /** Reads a stream in the background. `end` is `'done'` or the error. */
 export function collect<Item>(stream: AsyncIterable<Item>) {
   const reader = { items: [] as Item[], end: undefined as unknown };

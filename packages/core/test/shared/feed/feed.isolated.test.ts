@@ -13,15 +13,20 @@ import { fakeTabsAndTime } from '../fake-time.ts';
 import { upTo } from '../simulated-feed.ts';
 import { type Api, compare, setUp } from './set-up.ts';
 
+function catchUncaught(): unknown[] {
+  const uncaught: unknown[] = [];
+  vi.stubGlobal('queueMicrotask', (task: () => void) =>
+    Promise.resolve()
+      .then(task)
+      .catch((error) => uncaught.push(error)),
+  );
+  return uncaught;
+}
+
 describe('delivery', () => {
   it('H21: neither awaits a listener, nor stops when it throws', async () => {
     const { feed, main, send, pass } = setUp();
-    const uncaught: unknown[] = [];
-    vi.stubGlobal('queueMicrotask', (task: () => void) =>
-      Promise.resolve()
-        .then(task)
-        .catch((error) => uncaught.push(error)),
-    );
+    const uncaught = catchUncaught();
     const listener = vi.fn(() => new Promise(() => undefined));
     listener.mockImplementationOnce(() => JSON.parse('{'));
     feed.listen(listener, { onGap: () => 0 });
@@ -30,6 +35,16 @@ describe('delivery', () => {
     await send(main(), 1, 2, 3);
     expect(listener.mock.calls).toEqual(upTo(3).map((number) => [number, `${number}`]));
     expect(uncaught).toEqual([expect.any(SyntaxError)]);
+  });
+
+  it('H21l: reports an onEnd that throws, and still ends the other listeners', async () => {
+    const { feed, main, listen, pass } = setUp();
+    const uncaught = catchUncaught();
+    feed.listen(vi.fn(), { onEnd: () => JSON.parse('{') });
+    const { events } = await listen();
+    main().end();
+    await pass(500);
+    expect([events, uncaught]).toEqual([['end'], [expect.any(SyntaxError)]]);
   });
 
   it('H21: gives each listener its own copy, and nothing after it has stopped', async () => {
@@ -77,11 +92,13 @@ describe('delivery', () => {
     expect(warnings()).toEqual([expect.stringContaining('without a cursor')]);
   });
 
-  it('H21b: drops a repeat of `after` or of a kept cursor', async () => {
+  it('H21b: drops a repeat of `after` or of a kept cursor, and warns once of the latter', async () => {
     const { main, listen, send, pass, warnings } = setUp();
     const { events } = await listen(1);
-    await send(main(), 1, 2, 3, 2, 3, 4);
+    await send(main(), 1, 2, 3);
     expect(warnings()).toEqual([]);
+    await send(main(), 1, 2, 3, 4);
+    expect(warnings()).toEqual([expect.stringMatching(/harmless.*restarted its ids/)]);
 
     main().fail(new Error('Dropped'));
     await pass(1000);

@@ -32,6 +32,7 @@ export function setUp(options: FeedOptions<Api, false> = {}) {
     const stop = handle.listen((event) => events.push(event), {
       onGap: from === undefined ? undefined : onGap,
       onError: (error) => errors.push(error),
+      onEnd: () => events.push('end'),
     });
     await time.pass(1000);
     return { events, errors, onGap, stop };
@@ -43,7 +44,13 @@ export function setUp(options: FeedOptions<Api, false> = {}) {
     await time.pass(500);
   }
 
+  /** Opens another tab, which shows the feed's status. */
+  async function open() {
+    const tab = time.tabs.open();
+    return { ...tab, feed: await time.finish(tab.use(feed)) };
+  }
+
   const starts = () => runs().map(({ after, isExtra }) => (isExtra ? `extra ${after}` : after));
   const warnings = () => time.warn.mock.calls.map((args) => args.join(' '));
-  return { ...time, name, feed, connect, main, extra, listen, send, starts, warnings };
+  return { ...time, name, feed, connect, main, extra, listen, open, send, starts, warnings };
 }

@@ -61,6 +61,7 @@ export class Directory {
       if (status?.type !== 'failed') {
         return { name, status: status?.type ?? 'waiting', error: null };
       }
+      if (status.kind === 'ended') return { name, status: 'waiting', error: null };
 
       const error = unpackError(payloads, status.payload, name);
       return {

@@ -29,7 +29,7 @@ import type { FeedFactory, FeedOptions, SharedFeed } from './types.ts';
  *   socket.onclose = fail;
  *   signal.onabort = () => socket.close();
  *   await new Promise((resolve) => (socket.onopen = resolve));
- * });
+ * }, { compare: (a, b) => Number(a) - Number(b) }); // if ids are growing numbers, one per event
  *
  * orders.listen(apply, { onGap: load }); // load() fetches a snapshot, and returns its cursor
  */
