@@ -51,3 +51,23 @@ test('H21e: a component without onGap gets new events and their cursors', async 
   await orders('ada').api.add(7);
   await waitFor(() => expect(listener.mock.calls).toEqual([['ada 7', '7']]));
 });
+
+test("H21l: a finished stream calls the latest render's onEnd once", async () => {
+  const answer = sharedFeed('answer', ({ emit, end }: FeedContext<string>) => {
+    emit('Yes', 1);
+    end();
+  });
+  const heard: string[] = [];
+  const { rerender } = renderHook(
+    (label: string) =>
+      useListen(answer, (word) => heard.push(word), {
+        onGap: () => 0,
+        onEnd: () => heard.push(label),
+      }),
+    { initialProps: 'first' },
+  );
+
+  rerender('second');
+  await waitFor(() => expect(heard).toEqual(['Yes', 'second']));
+  expect(() => useListen(answer, vi.fn(), { onEnd: true as never })).toThrow('onEnd must be');
+});
