@@ -19,10 +19,13 @@ export interface FeedHost {
   readonly warn: (message: string) => void;
 }
 
-/** What differs between the main connection and an extra one. All but `onAnswer` must close it. */
+/**
+ * What differs between the main connection and an extra one. The owner is responsible for closing
+ * the connection when it fails, expires, ends or is replaced.
+ */
 export interface ConnectionOwner {
   readonly isExtra: boolean;
-  /** The server has answered, so the next connection should wait at most this long (H21k). */
+  /** The server has answered, which limits the next backoff. 0 means the shortest one (H21k). */
   onAnswer(maxBackoffMs: number): void;
   onFail(cause: unknown, retry: boolean): void;
   onExpired(): void;
@@ -36,6 +39,8 @@ export class Connection {
   readonly owner: ConnectionOwner;
   /** The cursor that it has started from. */
   readonly after: string | undefined;
+  /** The wall time at which it began to connect. */
+  readonly startedAt: number;
   /** The wall time at which it last showed life, by opening or with an event. */
   heardAt: number | undefined;
   /** When to replace it, on the monotonic clock. Any sign of life cancels that (H21m). */
@@ -51,6 +56,7 @@ export class Connection {
     this.#source = source;
     this.owner = owner;
     this.after = source.log.head;
+    this.startedAt = host.clock.wallNow();
   }
 
   get signal(): AbortSignal {
@@ -60,6 +66,11 @@ export class Connection {
   /** Whether it is opening or open. */
   get isActive(): boolean {
     return !this.#isClosing && !this.signal.aborted;
+  }
+
+  /** Whether it has brought a new event. */
+  get hasAdvanced(): boolean {
+    return this.#source.log.head !== this.after;
   }
 
   /** Resolves to the application's methods. */
@@ -99,7 +110,7 @@ export class Connection {
         if (!this.isActive) return;
         this.#onLife();
         emit(...args);
-        if (this.#source.log.head !== after) owner.onAnswer(0);
+        if (this.hasAdvanced) owner.onAnswer(0);
       },
       watchdog: (ms) => {
         const alive = watchdogOf(controls, clock)(ms);
