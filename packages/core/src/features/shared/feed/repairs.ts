@@ -22,9 +22,9 @@ export class Repairs {
   add({ since, isUrgent }: Doubt): void {
     const { clock } = this.#host;
     for (const connection of this.#candidates) {
-      // A connection that is still opening has `openTimeoutMs` as its deadline.
-      const { heardAt } = connection;
-      if (heardAt === undefined || heardAt >= since) continue;
+      // An attempt that has yet to open is left to `openTimeoutMs`, unless the doubt is urgent.
+      const heardAt = connection.heardAt ?? (isUrgent ? connection.startedAt : Infinity);
+      if (heardAt >= since) continue;
 
       const silentMs = Math.max(0, clock.wallNow() - heardAt);
       const waitMs = isUrgent ? 0 : MAX_SILENCE_MS - silentMs;
