@@ -70,6 +70,7 @@ export class NoticeBackoff {
   /** Starts a backoff unless one is running, and returns when it ends. */
   onNotice(at: number): number {
     if (at >= this.#endsAt) {
+      // In a loop, each notice comes as soon as the last backoff has ended. A pause resets it.
       this.#delays.onRunEnded(at - this.#endsAt);
       this.#endsAt = this.clock.now() + this.#delays.nextDelayMs(this.clock.random());
     }

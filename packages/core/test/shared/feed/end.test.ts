@@ -85,6 +85,20 @@ describe('end()', () => {
     expect(starts()).toEqual(['0', '5']);
   });
 
+  it('H21n: a component that listens only while the feed is ready gets the stream once', async () => {
+    const { feed, connect, pass } = setUp();
+    connect.mockImplementation((context) => context.sleep(20).then(() => finishedAt(2)(context)));
+    const events: unknown[] = [];
+    let unmount: (() => void) | undefined;
+    feed.subscribe(({ status }) => {
+      unmount?.();
+      if (status !== 'ready') return;
+      unmount = feed.listen((event) => events.push(event), { onGap: () => 0 });
+    });
+    await pass(5000);
+    expect([events, connect.mock.calls.length]).toEqual([[1, 2], 2]);
+  });
+
   it('H21l: calls and streams reject with service-closed until reopen()', async () => {
     const { open, feed, connect, main, pass, finish } = setUp();
     connect.mockReturnValue({ send: () => 'sent' });

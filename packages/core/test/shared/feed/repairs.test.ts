@@ -39,6 +39,29 @@ it('H21m: a reload replaces it immediately, from its latest cursor', async () =>
   expect([events, errors, starts()]).toEqual([[1, 2], [], ['0', '1']]);
 });
 
+it('H21n: status stays ready unless the replacement fails', async () => {
+  const { feed, connect, main, goOnline, pass, starts } = await setUpLeader();
+  const statuses: string[] = [];
+  feed.subscribe(({ status }) => statuses.push(status));
+  connect.mockReturnValue(new Promise(() => undefined));
+  goOnline();
+  await pass(500);
+  expect([statuses, starts()]).toEqual([['ready'], ['0', '0']]);
+
+  main().fail(new Error('401'), { retry: false });
+  await pass(100);
+  feed.reopen();
+  await pass(100);
+  expect(statuses).toEqual(['ready', 'error', 'connecting']);
+});
+
+it('H21m: the online event also replaces an attempt that hangs', async () => {
+  const { goOnline, pass, starts } = await setUpLeader(() => new Promise(() => undefined));
+  goOnline();
+  await pass(500);
+  expect(starts()).toEqual(['0', '0']);
+});
+
 it('H21m: a reload counts for 30 s', async () => {
   const { arrive, main, send, pass, starts } = await setUpLeader();
   await pass(30_000);
