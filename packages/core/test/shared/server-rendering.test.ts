@@ -1,4 +1,4 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { shared } from '../../src/features/shared/index.ts';
 
 it('H1: a server renders the initial value, runs nothing, and rejects calls with a remedy', async () => {
@@ -13,6 +13,16 @@ it('H1: a server renders the initial value, runs nothing, and rejects calls with
     message: expect.stringMatching(/^server\.ping\(\) needs a browser/),
   });
   expect(factory).not.toHaveBeenCalled();
+});
+
+it('H1a: listening on a server logs nothing, even with a polyfilled document', () => {
+  const warn = vi.spyOn(console, 'warn');
+  onTestFinished(() => warn.mockRestore());
+  vi.stubGlobal('document', {});
+
+  shared('silent', () => undefined).listen(vi.fn());
+
+  expect(warn).not.toHaveBeenCalled();
 });
 
 it('names a misspelled option', () => {
