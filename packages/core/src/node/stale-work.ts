@@ -16,7 +16,7 @@ export function watchForStaleWork(cluster: string, signal: AbortSignal): void {
   if ([...calls].some((old) => old.cluster === cluster && isHotReload(old.stack, call.stack))) {
     console.warn(
       '%s',
-      `[doyen] lead() in cluster "${cluster}" was called again after a hot reload, and the old code is still running. Reload the page, or pass a signal and abort it in import.meta.hot.dispose().`,
+      `[doyen] lead() in cluster "${cluster}" was called again after a hot reload, and the old code is still running. Reload the page, or pass a signal, keep its controller in import.meta.hot.data, and abort the previous one when the module runs again.`,
     );
   }
   calls.add(call);

@@ -65,5 +65,6 @@ it('J6: warns if a hot reload leaves the old work running', async ({ onTestFinis
   evaluate('?t=1');
   expect(warn).not.toHaveBeenCalled();
   evaluate('?t=2');
-  expect(warn.mock.calls).toEqual([['%s', expect.stringContaining('old code is still running')]]);
+  const advice = /old code is still running.+import\.meta\.hot\.data/;
+  expect(warn.mock.calls).toEqual([['%s', expect.stringMatching(advice)]]);
 });

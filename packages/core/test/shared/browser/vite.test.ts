@@ -3,7 +3,6 @@ import { mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import type { Page } from 'playwright-core';
 import { createServer, type ViteDevServer } from 'vite';
@@ -35,8 +34,11 @@ beforeAll(async () => {
   root = await realpath(await mkdtemp(join(tmpdir(), 'doyen-vite-')));
   // One file, as Vite prebundles an installed package.
   const outfile = join(root, 'doyen.js');
-  const entry = fileURLToPath(new URL('../../../src/features/shared/index.ts', import.meta.url));
-  await build({ entryPoints: [entry], bundle: true, format: 'esm', outfile });
+  const stdin = {
+    contents: `export * from '@doyen/core/shared'; export { join } from '@doyen/core/tabs';`,
+    resolveDir: import.meta.dirname,
+  };
+  await build({ stdin, bundle: true, format: 'esm', conditions: ['doyen-source'], outfile });
   await writeFile(
     join(root, 'index.html'),
     '<!doctype html><script>var rendered, render = (value) => { rendered = value; };</script>',
@@ -45,7 +47,7 @@ beforeAll(async () => {
     root,
     configFile: false,
     logLevel: 'silent',
-    resolve: { alias: { '@doyen/core/shared': outfile } },
+    resolve: { alias: { '@doyen/core/shared': outfile, '@doyen/core/tabs': outfile } },
     plugins: [{ name: 'updates', hotUpdate: ({ file }) => void updates.emit(basename(file)) }],
     optimizeDeps: { noDiscovery: true },
     // The watcher would otherwise drop an edit that closely follows another.
@@ -83,7 +85,7 @@ async function write(file: string, text: string): Promise<void> {
 async function open(file: string): Promise<Page> {
   const tab = await browser.open();
   tab.on('console', (message) => {
-    if (message.text().includes('defined twice')) warnings.push(message.text());
+    if (/defined twice|hot reload/.test(message.text())) warnings.push(message.text());
   });
   await tab.evaluate(`import('/${file}').then(() => {})`);
   return tab;
@@ -114,6 +116,46 @@ it('H2: after a hot reload the new code leads, keeps the value and does not warn
   await allShow({ status: 'ready', value: 'fixed' });
   await edit(`publish('newer')`, 1);
   await allShow({ status: 'ready', value: 'newer', isOutdated: false });
+  expect(warnings).toEqual([]);
+});
+
+it("J6: the guide's module stops its old job and listener when a component imports it", async () => {
+  const edit = (version: number) =>
+    write(
+      'mail.ts',
+      `import { jobs, orders } from './orders.js';
+      const checkMail = ({ signal }) => {
+        jobs.add(${version});
+        signal.onabort = () => jobs.delete(${version});
+      };
+      const addOrder = (id) => render([...(rendered ?? []), 'v${version} got ' + id]);
+      const loadOrders = () => ${version - 1};
+      ${readSnippet('docs/guide/lifecycle.md', 'import.meta.hot')}`,
+    );
+  await write(
+    'orders.js',
+    `import { sharedFeed } from '@doyen/core/shared';
+    export const jobs = new Set();
+    export const orders = sharedFeed('orders', ({ emit }) => ({ add: (id) => emit(id, id) }));
+    Object.assign(globalThis, { jobs, orders });`,
+  );
+  // The plugins for React, Vue and Svelte make each component accept its own updates.
+  await write('component.js', `import './mail.ts'; import.meta.hot.accept();`);
+  await edit(1);
+  const tab = await open('component.js');
+  const jobs = () => expect.poll(() => tab.evaluate('[...jobs]'), EVENTUALLY);
+
+  await jobs().toEqual([1]);
+  await tab.evaluate('orders.api.add(1)');
+  await output(tab).toEqual(['v1 got 1']);
+
+  await edit(2);
+  await jobs().toEqual([2]);
+  await tab.evaluate('orders.api.add(2)');
+  await output(tab).toEqual(['v1 got 1', 'v2 got 2']);
+
+  await write('component.js', 'import.meta.hot.accept();');
+  await jobs().toEqual([]);
   expect(warnings).toEqual([]);
 });
 
