@@ -1,0 +1,26 @@
+import { useListen } from '@doyen/react';
+import { skipToken, useQuery, useQueryClient } from '@tanstack/react-query';
+import { useState } from 'react';
+import { load, type Order, orders } from './orders.ts';
+
+// Call this in any component. It reads the cache, and never fetches.
+export function useOrders(user: string) {
+  return useQuery<Order[]>({ queryKey: ['orders', user], queryFn: skipToken });
+}
+
+// Render this once, above your routes: <SyncOrders key={user} user={user} />
+export function SyncOrders({ user }: { user: string }) {
+  const client = useQueryClient();
+  const [error, setError] = useState<Error>();
+  const write = (update: Order[] | ((list?: Order[]) => Order[] | undefined)) => {
+    client.setQueryData<Order[]>(['orders', user], update);
+    setError(undefined);
+  };
+
+  useOrders(user); // keeps the list in the cache while no route shows it
+  useListen(orders(user), (order) => write((list) => list && [...list, order]), {
+    onGap: ({ signal }) => load(user, signal, write),
+    onError: setError,
+  });
+  return error ? <p role="alert">Your orders may be out of date.</p> : null;
+}

@@ -1,0 +1,46 @@
+// Stands in for the feed guide's orders.ts, with its server in memory.
+import { type FeedContext, sharedFeed } from '@doyen/core/shared';
+
+export interface Order {
+  id: number;
+  user: string;
+  item: string;
+}
+
+const changes = new EventTarget();
+
+export const server = {
+  log: [] as Order[],
+  add(user: string, item: string) {
+    this.log.push({ id: this.log.length + 1, user, item });
+    changes.dispatchEvent(new Event('add'));
+  },
+  async snapshot(user: string) {
+    return { list: this.log.filter((order) => order.user === user), cursor: this.log.length };
+  },
+};
+
+export const orders = sharedFeed(
+  'orders',
+  ({ key, after, emit, signal }: FeedContext<Order>) => {
+    let sent = Number(after ?? server.log.length);
+    const send = () => {
+      for (const order of server.log.slice(sent)) {
+        if (order.user === key) emit(order, order.id);
+      }
+      sent = server.log.length;
+    };
+
+    send();
+    changes.addEventListener('add', send);
+    signal.onabort = () => changes.removeEventListener('add', send);
+  },
+  { keyed: true, compare: (a, b) => Number(a) - Number(b) },
+);
+
+export async function load(user: string, signal: AbortSignal, show: (list: Order[]) => void) {
+  const { list, cursor } = await server.snapshot(user);
+  signal.throwIfAborted();
+  show(list);
+  return cursor;
+}
