@@ -1,10 +1,12 @@
 // @vitest-environment jsdom
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { shared } from '@doyen/core/shared';
 import { fakeTabs } from '@doyen/core/testing';
 import { configure, fireEvent, render, screen } from '@testing-library/react';
 import { createElement } from 'react';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import preview from './preview.ts';
 import { Price, price } from './price.tsx';
 import './likes-test.tsx';
 import './price-test.tsx';
@@ -27,4 +29,21 @@ test('price.tsx shows why a purchase failed, until the next one', async () => {
   const notice = await screen.findByText('Sold out');
   fireEvent.click(screen.getByRole('button'));
   expect(notice.textContent).toBe('');
+});
+
+test("preview.ts keeps a story's data when a control changes, but not for the next story", async () => {
+  const { api } = shared('clicks', () => {
+    let clicks = 0;
+    return { click: () => ++clicks };
+  });
+
+  // Storybook runs the hook before each render, and all cleanups when it leaves the story.
+  const cleanups = [preview.beforeEach()];
+  await api.click();
+  cleanups.push(preview.beforeEach());
+  expect(await api.click()).toBe(2);
+
+  for (const cleanup of cleanups.reverse()) await cleanup();
+  onTestFinished(preview.beforeEach());
+  expect(await api.click()).toBe(1);
 });
