@@ -2,7 +2,7 @@
 // SharedWorker takes one. Sequential calls pay that in full.
 import { spread, table } from './statistics.mjs';
 import { launchBrowser } from './tabs/browser.mjs';
-import { printFeedConnections, printFeedSpeed } from './tabs/feeds.mjs';
+import { printFeedConnections, printFeedCpu, printFeedSpeed } from './tabs/feeds.mjs';
 import { openSite } from './tabs/site.mjs';
 
 const SETUPS = {
@@ -20,6 +20,8 @@ const FULL = {
   failoverTabs: 50,
   burst: 10_000,
   singleEvents: 200,
+  warmUpEvents: 10,
+  pacedEvents: 50,
   quietTabs: 8,
   // This outlasts the 5 s after which a feed may ask the server about a cursor.
   quietMs: 6000,
@@ -31,6 +33,8 @@ const SMOKE = {
   failoverTabs: 2,
   burst: 100,
   singleEvents: 3,
+  warmUpEvents: 1,
+  pacedEvents: 2,
   quietTabs: 2,
   quietMs: 0,
 };
@@ -51,10 +55,11 @@ export async function run({ isSmoke }) {
       printLargeResults,
       printEvents,
       printFeedSpeed,
+      printFeedCpu,
       printFeedConnections,
       printFailover,
     ]) {
-      await print(openTab, isSmoke ? SMOKE : FULL);
+      await print(openTab, isSmoke ? SMOKE : FULL, browser);
       await browser.closeTabs();
     }
   } finally {

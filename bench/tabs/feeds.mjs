@@ -8,10 +8,14 @@ const SETUPS = {
   socket: 'a socket per tab',
   emit: '`shared()` and `emit()`',
   feed: '`sharedFeed()`',
-  compare: '`sharedFeed()` with `compare`',
+  compare: '`sharedFeed()` with `compare`, as in the guide',
 };
 /** Long enough for each event to arrive before the next is sent. */
 const PAUSE_MS = 20;
+/** A busy chat. Timers that fire between events cost nothing at the faster pace. */
+const HUMAN_PAUSE_MS = 300;
+
+const ratio = (values, base) => `${(median(values) / median(base)).toFixed(2)} ×`;
 
 /** Prints how long a burst and a single event take to reach the slowest of three tabs. */
 export async function printFeedSpeed(openTab, plan) {
@@ -28,7 +32,6 @@ export async function printFeedSpeed(openTab, plan) {
   }
 
   const [baseline] = rows;
-  const ratio = (values, base) => `${(median(values) / median(base)).toFixed(2)} ×`;
   const burst = `a burst of ${plan.burst.toLocaleString('en')}`;
   console.log();
   table(
@@ -40,6 +43,31 @@ export async function printFeedSpeed(openTab, plan) {
       spread(delays, 2),
       ratio(delays, baseline.delays),
     ]),
+  );
+}
+
+/** Prints the CPU time of all of Chromium's processes per event, including what idle tabs use. */
+export async function printFeedCpu(openTab, { runs, warmUpEvents, pacedEvents }, browser) {
+  const rows = ['socket', 'emit', 'compare'].map((setup) => ({ setup, times: [] }));
+
+  for (let turn = 0; turn < runs; turn += 1) {
+    for (const { setup, times } of rows) {
+      await withTabs(openTab, { setup, count: 3 }, async (server, tabs) => {
+        // Meanwhile, the previous tabs' processes exit, which takes their time out of the total.
+        await deliver(server, tabs, { count: warmUpEvents, pauseMs: HUMAN_PAUSE_MS });
+
+        const beforeMs = await browser.cpuMs();
+        await deliver(server, tabs, { count: pacedEvents, pauseMs: HUMAN_PAUSE_MS });
+        times.push(((await browser.cpuMs()) - beforeMs) / pacedEvents);
+      });
+    }
+  }
+
+  const [baseline] = rows;
+  console.log();
+  table(
+    [`three tabs, events ${HUMAN_PAUSE_MS} ms apart`, 'CPU ms per event', 'vs. a socket per tab'],
+    rows.map(({ setup, times }) => [SETUPS[setup], spread(times, 1), ratio(times, baseline.times)]),
   );
 }
 
