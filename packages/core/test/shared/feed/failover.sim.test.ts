@@ -1,106 +1,133 @@
 import { describe, expect, it, vi } from 'vitest';
 import { endpointOf } from '../../../src/features/service/endpoint.ts';
-import { CURSORS, simulateWorld } from './world.ts';
+import { upTo } from '../simulated-feed.ts';
+import type { Page } from './page.ts';
+import { CURSORS, type Cursors } from './server.ts';
+import { World } from './world.ts';
 
-async function setUp(cursors: (typeof CURSORS)[number]) {
-  const world = simulateWorld(cursors);
+async function setUp(cursors: Cursors, { hasWatchdog = false } = {}) {
+  const world = new World(cursors, { hasWatchdog });
   await world.traffic(2000);
-  const first = world.leader();
-  const [follower, other] = world.sim.ids.filter((id) => id !== first) as [string, string];
-  const listenerOf = (id: string) => [...world.listeners].find((each) => each.id === id);
-  const snapshots = () => new Set([...world.listeners].map((each) => each.snapshots));
-  return { ...world, first, follower, other, listenerOf, snapshots };
+  const first = world.leader as Page;
+  const [follower, other] = world.followers as [Page, Page];
+  const snapshots = () => new Set(world.listeners.map((each) => each.snapshots));
+  return { world, sim: world.sim, server: world.server, first, follower, other, snapshots };
 }
 
-type World = Awaited<ReturnType<typeof setUp>>;
+type Setup = Awaited<ReturnType<typeof setUp>>;
 
 describe.each(CURSORS)('with %s cursors', (cursors) => {
-  it.each<[string, (world: World) => unknown]>([
-    ['a tab opens', ({ sim }) => sim.add('late')],
-    ['the leader closes', ({ sim, first }) => sim.leave(first)],
-    ['the leader crashes', ({ sim, first }) => sim.crash(first)],
-    ['the leader hangs', ({ sim, first }) => sim.pause(first)],
-    ['the leader freezes', ({ sim, first }) => sim.freeze(first)],
-    ['a follower freezes', ({ sim, follower }) => sim.freeze(follower)],
-    ['every tab reloads', ({ sim }) => sim.ids.map((id) => [sim.leave(id), sim.restart(id)])],
-    ['the server restarts', ({ server }) => Object.assign(server, { isDown: true })],
+  it.each<[string, (setup: Setup) => unknown]>([
+    ['a tab opens', ({ world }) => world.open()],
+    ['the leader closes', ({ world, first }) => world.close(first)],
+    ['the leader crashes', ({ world, first }) => world.close(first, 'crash')],
+    ['the leader hangs', ({ sim, first }) => sim.pause(first.id)],
+    ['the leader freezes', ({ sim, first }) => sim.freeze(first.id)],
+    ['a follower freezes', ({ sim, follower }) => sim.freeze(follower.id)],
+    ['every tab reloads', ({ world }) => world.pages.map((page) => world.reload(page))],
+    ['the server restarts', ({ server }) => server.set({ isDown: true })],
   ])('H21: one snapshot is enough when %s', async (_, disturb) => {
-    const world = await setUp(cursors);
-    disturb(world);
+    const setup = await setUp(cursors);
+    const { world, server, snapshots } = setup;
+    disturb(setup);
     await world.traffic(5000);
 
-    world.server.isDown = false;
-    for (const id of world.sim.running) world.sim.resume(id);
+    server.set({ isDown: false });
+    world.wake();
     await world.traffic(1000);
-    await world.check();
-    expect(world.snapshots()).toEqual(new Set([1]));
+    await world.expectRecovery();
+    expect(snapshots()).toEqual(new Set([1]));
   });
 
   it('H21c: a cursor that expires in an outage causes one new snapshot in each tab', async () => {
-    const { server, traffic, check, snapshots } = await setUp(cursors);
-    server.isDown = true;
-    await traffic(2000);
-    Object.assign(server, { isDown: false, oldest: server.sent });
-    await traffic(5000);
-    await check();
+    const { world, server, snapshots } = await setUp(cursors);
+    server.set({ isDown: true });
+    await world.traffic(2000);
+    server.set({ isDown: false, oldest: server.sent });
+    await world.traffic(5000);
+    await world.expectRecovery();
     expect(snapshots()).toEqual(new Set([2]));
   });
 });
 
 it('H21f: a paused tab delays no other, and replays once 100 MB have passed it', async () => {
-  const { sim, server, follower, other, listenerOf, check, snapshots } = await setUp('opaque');
-  const { connects } = server;
-  sim.pause(follower);
+  const { world, sim, server, follower, other, snapshots } = await setUp('opaque');
+  const connects = world.requests.length;
+  sim.pause(follower.id);
   server.padding = 'x'.repeat(2 ** 20);
   for (let count = 0; count < 100; count += 1) {
-    server.sent += 1;
+    server.post();
     await sim.run(50);
   }
-  expect(listenerOf(other)?.latest).toBe(server.sent);
-  expect(server.connects).toBe(connects);
+  expect(other.listeners[0]?.latest).toBe(server.sent);
+  expect(world.requests.length).toBe(connects);
 
-  sim.resume(follower);
-  await check();
-  expect(server.connects).toBeGreaterThan(connects);
+  sim.resume(follower.id);
+  await world.expectRecovery();
+  expect(world.requests.length).toBeGreaterThan(connects);
   expect(snapshots()).toEqual(new Set([1]));
 });
 
 it("H21f: a tab that is less than 32 MiB behind catches up from the leader's queue", async () => {
-  const { sim, server, follower, check } = await setUp('opaque');
-  const { connects } = server;
-  sim.pause(follower);
-  server.sent += 10_000;
+  const { world, sim, server, follower } = await setUp('opaque');
+  const connects = world.requests.length;
+  sim.pause(follower.id);
+  server.post(10_000);
   await sim.run(1000);
-  sim.resume(follower);
-  await check();
-  expect(server.connects).toBe(connects);
+  sim.resume(follower.id);
+  await world.expectRecovery();
+  expect(world.requests.length).toBe(connects);
 });
 
 it('H21f: a listener that blocks the leader does not hold back its event', async () => {
-  const { sim, server, first, follower, other, listenerOf, onDelivery } = await setUp('opaque');
+  const { world, sim, server, first, follower, other } = await setUp('opaque');
   await sim.run(1000);
-  onDelivery.mockImplementation((id) => {
-    if (id !== first) return;
+  world.onDelivery = (id) => {
+    if (id !== first.id) return;
     // The simulator pauses between tasks. A blocked page does not finish its current one either.
     sim.pause(id);
     for (const session of endpointOf(sim.node(id), 'test').context.sessions.peers) {
       vi.spyOn(session, 'flush').mockReturnValue();
     }
-  });
+  };
 
-  server.sent += 1;
+  server.post();
   await sim.run(200);
-  for (const id of [follower, other]) expect(listenerOf(id)?.latest).toBe(server.sent);
+  for (const { listeners } of [follower, other]) expect(listeners[0]?.latest).toBe(server.sent);
 });
 
 it('H21g: eight tabs on a quiet feed share one connection with compare', async () => {
-  const { sim, server, connections, check } = await setUp('foreign');
-  const { connects } = server;
+  // Without a watchdog, new tabs would have the quiet connection replaced (H21m).
+  const { world, sim } = await setUp('foreign', { hasWatchdog: true });
+  const connects = world.requests.length;
   for (let count = 3; count < 8; count += 1) {
-    sim.add(`new${count}`);
+    world.open();
     await sim.run(10_000);
   }
-  expect(connections.size).toBe(1);
-  await check();
-  expect(server.connects).toBe(connects);
+  expect(world.connections.length).toBe(1);
+  await world.expectRecovery();
+  expect(world.requests.length).toBe(connects);
 });
+
+// One tab in four that wakes up gets the leader's lock before it reads its queued messages.
+it.each(upTo(12))(
+  'H10b: a successor that slept through a login connects (seed %i)',
+  async (seed) => {
+    const world = new World('numeric', { seed, tabs: 2 });
+    const { sim, server } = world;
+    server.set({ isLoggedIn: false });
+    await sim.run(2000);
+
+    const successor = world.followers[0] as Page;
+    sim.pause(successor.id);
+    server.set({ isLoggedIn: true });
+    world.open();
+    await sim.run(500);
+
+    world.close(world.leader as Page, 'crash');
+    await sim.run(500);
+    world.wake();
+    await world.expectRecovery();
+    expect(world.leader?.id).toBe(successor.id);
+  },
+);

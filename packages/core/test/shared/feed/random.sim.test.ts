@@ -1,48 +1,109 @@
-import { describe, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { seeds } from '../../../../../test-support/fault-schedules/schedule-count.ts';
 import { TIMEOUT_MS } from '../../sim/failures.ts';
-import { CURSORS, simulateWorld } from './world.ts';
+import { ALL_FAULTS, disturb } from './faults.ts';
+import { CURSORS, type Cursors } from './server.ts';
+import { endEachResponse, expireCookie, finish, goSilent, refuseLogin } from './stories.ts';
+import { World } from './world.ts';
+
+type Story = (world: World) => Promise<void>;
+
+const MAX_ROUNDS = 100;
+
+/** Repeats a story until it has reached each of `cases`, so that no seed passes by missing them. */
+async function play(world: World, story: Story, cases: string[]): Promise<void> {
+  const missing = () => cases.filter((each) => !world.reached.has(each));
+  await world.traffic(500);
+  await world.expectRecovery();
+
+  let rounds = 0;
+  do {
+    await story(world);
+    await world.expectRecovery();
+
+    for (const page of world.followers.slice(0, -4)) world.close(page);
+    await disturb(world, [], 0);
+    await world.traffic(1000, 250);
+  } while (missing().length > 0 && ++rounds < MAX_ROUNDS);
+
+  expect(missing()).toEqual([]);
+  expect(world.violation).toBeUndefined();
+  expect(peakRequests(world, 5000)).toBeLessThanOrEqual(40);
+}
+
+/** The most requests that Doyen made within `ms`, which a tight loop would drive up. */
+function peakRequests({ requests }: World, ms: number): number {
+  const times = requests.map(({ startedAt }) => startedAt);
+  return Math.max(
+    ...times.map((from) => times.filter((at) => at >= from && at < from + ms).length),
+  );
+}
 
 describe.each(CURSORS)('with %s cursors', (cursors) => {
-  it.each(seeds(6))(
-    'H21: under random faults, every listener gets each event once and in order (seed %i)',
+  it.each(seeds(5))(
+    'H21, H21g: under random faults, every listener gets each event once and in order (seed %i)',
     { timeout: TIMEOUT_MS },
     async (seed) => {
-      const world = simulateWorld(cursors, seed);
-      const { sim, server, pick, listeners, connections, handles } = world;
-      const repairs = new Map<string, () => unknown>();
-      const faults: ((id: string) => unknown)[] = [
-        (id) => repairs.set(id, () => sim.restart(id)) && sim.crash(id),
-        (id) => repairs.set(id, () => sim.restart(id)) && sim.leave(id),
-        (id) => repairs.set(id, () => sim.resume(id)) && sim.pause(id),
-        (id) => repairs.set(id, () => sim.thaw(id)) && sim.freeze(id),
-        () => sim.ids.length < 6 && sim.add(`new${sim.ids.length}`),
-        (id) => handles.get(id)?.reopen({ force: true }),
-        (id) => [...connections].findLast(([, tab]) => tab === id)?.[0].fail(new Error('Dropped')),
-        (id) => world.listen(sim.node(id), Math.max(0, server.sent - pick([0, 5, 200, 2000]))),
-        (id) => [...listeners].filter((listener) => listener.id === id)[1]?.stop(),
-        () => Object.assign(server, { sent: server.sent + 1200 }),
-        () => Object.assign(server, { oldest: server.sent - pick([0, 50]) }),
-        async () => {
-          server.isDown = true;
-          await world.traffic(pick([100, 2000]));
-          server.isDown = false;
-        },
-      ];
-
-      await world.traffic(500);
-      for (let step = 0; step < 40; step += 1) {
-        const id = pick([world.leader() ?? pick(sim.ids), pick(sim.ids)]);
-        const repair = repairs.get(id);
-        repairs.delete(id);
-        await (repair ?? pick(faults))(id);
-
-        const ms = pick([25, 25, 100, 1000, 4000]);
-        await (pick([true, true, false]) ? world.traffic(ms) : sim.run(ms));
-      }
-
-      for (const repair of repairs.values()) repair();
-      await world.check();
+      const cases = cursors.startsWith('batched') ? ['a snapshot inside a batch'] : [];
+      await play(new World(cursors, { seed }), (world) => disturb(world, ALL_FAULTS, 40), cases);
     },
   );
+});
+
+const STORIES: { title: string; story: Story; hasWatchdog?: boolean; cases: string[] }[] = [
+  {
+    title: 'H21j, H21k: the server ends each response',
+    story: endEachResponse,
+    cases: ['main closed', 'extra closed'],
+  },
+  {
+    title: 'H21l: the stream finishes',
+    story: finish,
+    cases: ['an end during an outage', 'an idle leader left', 'main finished'],
+  },
+  {
+    title: 'H21m: connections go silent',
+    story: goSilent,
+    hasWatchdog: false,
+    cases: [
+      'silence, then online',
+      'silence, then a reload',
+      'silence, then a new tab',
+      'silence during a replay',
+    ],
+  },
+  {
+    title: 'H21m: connections with a watchdog go silent',
+    story: goSilent,
+    hasWatchdog: true,
+    cases: ['silence, then nothing'],
+  },
+  {
+    title: 'H10b, H21m: the cookie of a connection with a watchdog expires',
+    story: expireCookie,
+    hasWatchdog: true,
+    cases: [],
+  },
+  {
+    title: 'H10, H10a, H10b: the server answers 401 until a login',
+    story: refuseLogin,
+    cases: [
+      'events before a stop',
+      'a failover during a stop',
+      'a login during an attempt with the old cookie',
+      'a failover during a login',
+    ],
+  },
+];
+
+describe('each tab shows what a connection of its own would', () => {
+  for (const { title, story, hasWatchdog, cases } of STORIES) {
+    it.each(seeds(CURSORS.length))(`${title} (seed %i)`, { timeout: TIMEOUT_MS }, (seed) => {
+      // Odd and even seeds simulate different browsers, so each batch shifts the cursors by one.
+      const batch = Math.ceil(seed / CURSORS.length);
+      const cursors = CURSORS[(seed + batch) % CURSORS.length] as Cursors;
+      const world = new World(cursors, { seed, hasWatchdog: hasWatchdog ?? seed % 5 < 2 });
+      return play(world, story, cases);
+    });
+  }
 });

@@ -1,177 +1,171 @@
 import { expect, onTestFinished, vi } from 'vitest';
-import { pause } from '../../../src/base/promise.ts';
-import type { Definition } from '../../../src/features/shared/definition.ts';
 import { environment } from '../../../src/features/shared/environment.ts';
-import { createFeed } from '../../../src/features/shared/feed/tab-feed.ts';
-import type { FeedContext, SharedFeed } from '../../../src/features/shared/index.ts';
-import { Resource } from '../../../src/features/shared/resource.ts';
-import type { DoyenNode } from '../../../src/index.ts';
 import { seededRandom } from '../../../src/testing/simulator/sim-random.ts';
-import { simulate } from '../../../src/testing/simulator/simulate.ts';
-import { DEFINITION } from '../simulated-feed.ts';
+import { type Simulation, simulate } from '../../../src/testing/simulator/simulate.ts';
+import type { Listener } from './listener.ts';
+import { Page, type PageOptions } from './page.ts';
+import { type Cursors, type Picker, Server } from './server.ts';
 
-/**
- * - `opaque`: each event has a cursor that says nothing about its order.
- * - `numeric`: each event has a number, and the feed has `compare`.
- * - `batched`: each connection cuts the log into batches of its own, with one cursor each.
- * - `foreign`: a snapshot's cursor lies between those of two events, and the feed has `compare`.
- * - `foreign, unordered`: the same without `compare`.
- */
-export const CURSORS = ['opaque', 'numeric', 'batched', 'foreign', 'foreign, unordered'] as const;
-
-interface Listener {
-  readonly id: string;
-  /** The last event that it has, from a snapshot or a delivery. */
-  latest: number;
-  snapshots: number;
-  stop(): void;
+interface WorldOptions {
+  readonly seed?: number;
+  readonly tabs?: number;
+  readonly hasWatchdog?: boolean;
 }
 
-/**
- * Simulated tabs with one listener each, and a server whose events are the numbers from 1 up. Every
- * delivery is checked against the listener's previous one, or its snapshot.
- */
-export function simulateWorld(cursors: (typeof CURSORS)[number], seed = 1) {
-  const spies = [
-    vi.spyOn(environment, 'listen').mockReturnValue(),
-    vi.spyOn(environment, 'isBrowser').mockReturnValue(true),
-    vi.spyOn(console, 'warn').mockReturnValue(),
-  ];
-  const random = seededRandom(seed, 97);
-  const pick = <T>(choices: readonly T[]) => choices[Math.floor(random() * choices.length)] as T;
-  const server = { sent: 0, oldest: 0, isDown: false, connects: 0, padding: '' };
-  /** The open connections, and their tabs. */
-  const connections = new Map<FeedContext<Message>, string>();
-  const handles = new Map<string, SharedFeed<void, Message>>();
-  const listeners = new Set<Listener>();
-  const violations: string[] = [];
-  const onDelivery = vi.fn<(id: string) => void>();
-  onTestFinished(() => {
-    for (const listener of listeners) listener.stop();
-    for (const spy of spies) spy.mockRestore();
-  });
+/** A simulated browser whose tabs start with one listener each, and the server that they read. */
+export class World {
+  readonly sim: Simulation;
+  readonly server: Server;
+  readonly cursors: Cursors;
+  readonly hasWatchdog: boolean;
+  readonly pick: Picker;
+  /** The special cases that have occurred. */
+  readonly reached = new Set<string>();
+  /** The first wrong callback that a listener got. */
+  violation: string | undefined;
+  onDelivery: ((id: string) => void) | undefined;
+  readonly #pages = new Map<string, Page>();
+  readonly #onlineListeners: { listener: () => void; signal: AbortSignal }[] = [];
 
-  const reverse = (text: string) => [...text].reverse().join('');
-  const encode = (offset: number) => (cursors === 'opaque' ? reverse(`${offset}`) : offset);
-  const decode = (cursor: string) =>
-    Math.floor(Number(cursors === 'opaque' ? reverse(cursor) : cursor) / SPACING);
-  let snapshotCount = 0;
+  constructor(cursors: Cursors, { seed = 1, tabs = 3, hasWatchdog = false }: WorldOptions = {}) {
+    const random = seededRandom(seed, 97);
+    const browser = seed % 2 ? 'chromium' : 'webkit';
+    this.cursors = cursors;
+    this.hasWatchdog = hasWatchdog;
+    this.pick = <T>(choices: readonly T[]) => choices[Math.floor(random() * choices.length)] as T;
+    this.sim = simulate({ engine: 'tabs', seed, browser, nodes: tabs, candidate: false });
+    this.server = new Server(cursors, this.pick, () => this.sim.now);
 
-  async function connect({ id, engine: { platform } }: DoyenNode, context: FeedContext<Message>) {
-    const { after, emit, expired, fail, signal, sleep } = context;
-    server.connects += 1;
-    connections.set(context, id);
-    signal.onabort = () => connections.delete(context);
-    await sleep(pick([1, 20, 150]));
-
-    let sent = after === undefined ? server.sent : decode(after);
-    const poll = (): void => {
-      if (server.isDown) fail(new Error('The server is down'));
-      else if (sent < server.oldest) expired();
-
-      while (!signal.aborted && sent < server.sent) {
-        const length = Math.min(cursors === 'batched' ? pick([1, 3, 50]) : 1, server.sent - sent);
-        const numbers = Array.from({ length }, () => ++sent);
-        emit({ numbers, padding: server.padding }, encode(sent * SPACING));
-      }
-      if (!signal.aborted) platform.alarm(poll, pick([5, 5, 30]));
-    };
-    poll();
+    this.#replaceGlobals();
+    for (const id of this.sim.ids) this.#pages.set(id, new Page(this, id, {}));
   }
 
-  /** @param saved - The last event of a saved copy, which the listener restores first. */
-  function listen({ id, engine: { platform } }: DoyenNode, saved?: number): void {
-    const stop = handles.get(id)?.listen(
-      ({ numbers }) => {
-        for (const number of numbers) {
-          if (number !== listener.latest + 1) {
-            violations.push(`${id} got ${number} after ${listener.latest} in ${sim.where()}`);
-          }
-          listener.latest = number;
-        }
-        onDelivery(id);
-      },
-      {
-        async onGap({ isExpired }) {
-          const latest = isExpired ? server.sent : (saved ?? server.sent);
-          const offset = cursors.startsWith('foreign') ? ++snapshotCount % SPACING : 0;
-          await pause(platform, pick([0, 10, 300]));
-          if (server.isDown) throw new Error('The server is down');
+  get pages(): Page[] {
+    return [...this.#pages.values()];
+  }
 
-          listener.latest = latest;
-          listener.snapshots += 1;
-          return encode(latest * SPACING + offset);
-        },
+  get listeners(): Listener[] {
+    return this.pages.flatMap(({ listeners }) => listeners);
+  }
+
+  get leader(): Page | undefined {
+    const { sim } = this;
+    return this.pages.find(({ id }) => sim.awake.includes(id) && sim.node(id).leadership.isSelf);
+  }
+
+  get followers(): Page[] {
+    return this.pages.filter((page) => page !== this.leader);
+  }
+
+  /** Every request that Doyen has made. */
+  get requests() {
+    return this.server.requests.filter(({ kind }) => kind !== 'control');
+  }
+
+  /** Doyen's connections in the tabs that are awake. */
+  get connections() {
+    return this.server.connections.filter(
+      ({ kind, platform }) => kind !== 'control' && platform.condition === 'running',
+    );
+  }
+
+  /** Loads a page in a new tab. */
+  open(options: PageOptions = {}): Page {
+    const { id } = this.sim.add(`n${this.sim.ids.length + 1}`);
+    const page = new Page(this, id, options);
+    this.#pages.set(id, page);
+    return page;
+  }
+
+  close(page: Page, how: 'leave' | 'crash' = 'leave'): void {
+    if (this.sim.running.includes(page.id)) this.sim[how](page.id);
+    page.unload();
+    this.#pages.delete(page.id);
+  }
+
+  reload(page: Page, options: PageOptions = {}): Page {
+    this.close(page);
+    return this.open({ ...options, isReload: true });
+  }
+
+  /** Resumes every tab that is paused or frozen. */
+  wake(): void {
+    const { sim } = this;
+    for (const id of sim.running) if (!sim.awake.includes(id)) sim.resume(id);
+  }
+
+  /** Fires `online` in every tab. One that is paused gets it when it resumes. */
+  online(): void {
+    for (const { id, platform, control } of this.pages) {
+      // The tabs share one global object, so only its signal shows whose listener it is.
+      const { lifetime } = this.sim.node(id).engine;
+      platform.arrive(() => {
+        control?.onOnline();
+        for (const { listener, signal } of this.#onlineListeners) {
+          if (signal === lifetime.signal && !signal.aborted) listener();
+        }
+      });
+    }
+  }
+
+  /** Lets time pass while the server posts events. */
+  async traffic(ms: number, intervalMs = 25): Promise<void> {
+    for (let elapsed = 0; elapsed < ms; elapsed += intervalMs) {
+      this.server.post(this.pick([0, 1, 1, 3]));
+      await this.sim.run(Math.min(intervalMs, ms - elapsed));
+    }
+  }
+
+  /** Checks that no callback was wrong, and that each tab shows at least what its control does. */
+  expectParity(): void {
+    expect(this.violation).toBeUndefined();
+    for (const { page, latest } of this.listeners) {
+      const message = `${page.id} is behind its control ${this.sim.where()}`;
+      expect(latest, message).toBeGreaterThanOrEqual(page.control?.latest ?? NaN);
+    }
+  }
+
+  /** Checks that every tab catches up without any help, and then stays current on one connection. */
+  async expectRecovery(): Promise<void> {
+    const { sim, server } = this;
+    await sim.run(30_000);
+    // A new event can free a listener that is stuck, so the first comparison precedes it.
+    this.expectParity();
+
+    server.post();
+    await sim.run(1000);
+    this.expectParity();
+    expect(new Set(this.listeners.map(({ latest }) => latest))).toEqual(new Set([server.sent]));
+    expect(this.connections.map(({ kind }) => kind)).toEqual(['main']);
+  }
+
+  #replaceGlobals(): void {
+    const spies = [
+      vi.spyOn(environment, 'listen').mockReturnValue(),
+      vi.spyOn(environment, 'isBrowser').mockReturnValue(true),
+      vi.spyOn(console, 'warn').mockReturnValue(),
+    ];
+    vi.stubGlobal(
+      'addEventListener',
+      (type: string, listener: () => void, options: { signal: AbortSignal }) => {
+        if (type === 'online') this.#onlineListeners.push({ listener, ...options });
       },
     );
-    const listener: Listener = {
-      id,
-      latest: NaN,
-      snapshots: 0,
-      stop: () => listeners.delete(listener) && stop?.(),
-    };
-    listeners.add(listener);
+
+    // A resource's idle timeout has to pass in virtual time too.
+    vi.stubGlobal('setTimeout', (callback: () => void, ms: number) => {
+      const timer = new AbortController();
+      this.sim.sleep(ms, { signal: timer.signal }).then(callback, () => undefined);
+      return timer;
+    });
+    vi.stubGlobal('clearTimeout', (timer?: AbortController) => timer?.abort());
+
+    onTestFinished(async () => {
+      for (const page of this.pages) page.unload();
+      // The listeners' streams end in microtasks, which start idle timeouts.
+      await new Promise(setImmediate);
+      for (const spy of spies) spy.mockRestore();
+      vi.unstubAllGlobals();
+    });
   }
-
-  function started(node: DoyenNode): void {
-    // A crashed tab has had no chance to clean up.
-    for (const listener of listeners) if (listener.id === node.id) listener.stop();
-    for (const [context, id] of connections) if (id === node.id) connections.delete(context);
-
-    const isOrdered = cursors === 'numeric' || cursors === 'foreign';
-    const definition: Definition = {
-      ...DEFINITION,
-      idleTimeoutMs: Infinity,
-      factory: (context: unknown) => connect(node, context as FeedContext<Message>),
-      feed: {
-        compare: isOrdered ? (a, b) => Number(a) - Number(b) : undefined,
-        create: (resource) => createFeed(resource, node.engine.platform),
-      },
-    };
-    const { handle } = new Resource(definition, '').copy({ join: async () => node });
-    handles.set(node.id, handle as unknown as SharedFeed<void, Message>);
-    listen(node);
-  }
-
-  const browser = seed % 2 ? 'chromium' : 'webkit';
-  const sim = simulate({ engine: 'tabs', seed, browser, nodes: 3, candidate: false, started });
-
-  return {
-    sim,
-    server,
-    connections,
-    handles,
-    listeners,
-    onDelivery,
-    listen,
-    pick,
-    leader: () => sim.awake.find((id) => sim.node(id).leadership.isSelf) as string,
-
-    async traffic(ms: number): Promise<void> {
-      for (let elapsed = 0; elapsed < ms; elapsed += 25) {
-        server.sent += pick([0, 1, 1, 3]);
-        await sim.run(25);
-      }
-    },
-
-    /** Checks that no delivery was wrong, and that everyone catches up on one connection. */
-    async check(): Promise<void> {
-      await sim.run(30_000);
-      server.sent += 1;
-      await sim.run(1000);
-
-      const live = [...listeners].filter(({ id }) => sim.awake.includes(id));
-      expect(violations).toEqual([]);
-      expect(new Set(live.map(({ latest }) => latest))).toEqual(new Set([server.sent]));
-      expect([...connections.values()].filter((id) => sim.awake.includes(id))).toHaveLength(1);
-    },
-  };
 }
-
-interface Message {
-  readonly numbers: number[];
-  readonly padding: string;
-}
-
-/** Leaves room for foreign cursors between those of two events. */
-const SPACING = 100;
