@@ -66,3 +66,17 @@ it('H21m: a follower that reloads every second causes one request in 25 s', asyn
 
   expect(await measure(world, reload, 1000)).toEqual({ shared: 3, control: 60 });
 });
+
+it('H21k: an extra connection that ends as soon as it opens also reconnects within 3 s', async () => {
+  const world = await setUp(2, 'foreign, unordered');
+  world.server.set({ endsResponses: true });
+  await world.sim.run(60_000);
+
+  // The slack is for the response, and for an attempt of the main connection that is under way.
+  const [, ...times] = world.requests
+    .filter(({ kind }) => kind === 'extra')
+    .map(({ startedAt }) => startedAt);
+  const gaps = times.map((at, index) => (times[index + 1] ?? world.sim.now) - at);
+  expect(gaps.length).toBeGreaterThan(10);
+  expect(Math.max(...gaps)).toBeLessThan(3200);
+});
