@@ -20,9 +20,10 @@ export const EXPIRED = 4410;
 /** The worker's name is a query string that tells the server whose socket this is. */
 export const url = socketUrl(new URL(location.href), `feed/socket?${self.name}`);
 
-/** Rejects if `signal` aborts or the request fails. Doyen retries after a failure. */
+/** Rejects if `signal` aborts or the request fails or hangs. Doyen retries after a failure. */
 export async function fetchSnapshot(signal: AbortSignal): Promise<Snapshot> {
-  const response = await fetch('/feed/snapshot', { signal });
+  const deadline = AbortSignal.any([signal, AbortSignal.timeout(15_000)]);
+  const response = await fetch('/feed/snapshot', { signal: deadline });
   if (!response.ok) throw new Error(`Cannot load the orders: HTTP ${response.status}.`);
 
   return response.json();

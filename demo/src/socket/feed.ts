@@ -11,17 +11,17 @@ async function connect(run: FeedContext<Order>) {
   };
   // Reconnects after 10 s of silence. Omit it for a quiet feed.
   socket.addEventListener('message', run.watchdog(10_000));
-  // expired() runs onGap again. fail() reconnects with backoff.
   socket.onclose = (event) => {
-    if (event.code === EXPIRED) run.expired();
-    else run.fail(event);
+    if (event.code === EXPIRED)
+      run.expired(); // reruns onGap
+    else run.fail(event); // reconnects with backoff
   };
   run.signal.onabort = () => socket.close();
   await new Promise((resolve) => (socket.onopen = resolve));
 }
 
-export const orders = sharedFeed('orders', connect);
-
+const compare = (a: string, b: string) => +a - +b; // if IDs grow
+export const orders = sharedFeed('orders', connect, { compare });
 // Every tab gets a snapshot, then each later order exactly once.
 orders.listen(showOrder, {
   async onGap({ signal }) {

@@ -8,6 +8,7 @@ export const price = shared(
     const socket = new WebSocket('wss://example.com/price'); // runs in one tab
     socket.onmessage = (event) => publish(Number(event.data)); // tabs get the latest value
     socket.onclose = fail; // reconnects with backoff
+    addEventListener('online', fail, { signal }); // also on a new network
     signal.onabort = () => socket.close();
     await new Promise((resolve) => socket.addEventListener('open', resolve));
     return { buy: (amount: number) => socket.send(`buy ${amount}`) };
