@@ -104,11 +104,13 @@ export class Deployment {
     this.#feeds.clear();
   }
 
-  /** Posts the next number. */
-  post(): void {
-    const text = String(this.posted.length + 1);
-    this.posted.push(text);
-    this.room.post(text, { topic: 'general', text });
+  /** Posts the next `count` numbers. */
+  post(count = 1): void {
+    for (let index = 0; index < count; index += 1) {
+      const text = String(this.posted.length + 1);
+      this.posted.push(text);
+      this.room.post(text, { topic: 'general', text });
+    }
   }
 
   async close(): Promise<void> {

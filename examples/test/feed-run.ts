@@ -6,7 +6,11 @@ import { Deployment } from './deployment.ts';
 import { SOCKET_EXAMPLES, type SocketExample } from './socket-examples.ts';
 
 /** Takes one request. It either responds, or calls `next` to let the example's server do so. */
-type Interceptor = (request: IncomingMessage, response: ServerResponse, next: () => void) => void;
+export type Interceptor = (
+  request: IncomingMessage,
+  response: ServerResponse,
+  next: () => void,
+) => void;
 
 /** Deploys a recipe that loads a snapshot and then follows a cursor, until the test ends. */
 export async function startFeed(browser: Browser, folder: string) {

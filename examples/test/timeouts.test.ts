@@ -7,6 +7,8 @@ import { readSnippet } from '../../test-support/snippet.mjs';
 import { PATIENTLY } from '../common/tabs.ts';
 import { LoginServer } from '../token-refresh/server.ts';
 import { Deployment } from './deployment.ts';
+import { ENDLESS_RECIPES, withInterceptor } from './feed-recipes.ts';
+import { expectShown, RecipeRun } from './recipe-run.ts';
 
 const browser = await chromium.launch(headlessOptions());
 afterAll(() => browser.close());
@@ -52,4 +54,17 @@ it.concurrent("a request that hangs does not stop the React guide's job", async 
   test.onTestFinished(() => server.close());
   await (await browser.newPage()).goto(server.url);
   await test.expect.poll(() => requests, PATIENTLY).toBeGreaterThan(1);
+});
+
+it.concurrent.for(ENDLESS_RECIPES)('$name retries a snapshot that hangs', async (recipe, test) => {
+  let snapshots = 0;
+  const hanging = withInterceptor(recipe, ({ url = '' }, _response, next) => {
+    const isFirstSnapshot = /snapshot|orders/.test(url) && ++snapshots === 1;
+    if (!isFirstSnapshot) next();
+  });
+  const run = await RecipeRun.start(hanging, { browser, test });
+  run.server.post();
+
+  await expectShown(await run.open(1), run.server);
+  test.expect(snapshots).toBe(2);
 });

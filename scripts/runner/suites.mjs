@@ -74,7 +74,7 @@ export const SUITES = [
   { name: 'lint', script: ['lint'], tier: 'quick' },
 
   ...realTime([
-    { name: 'examples', folder: 'examples', programs: [chromium, redis, postgres] },
+    { name: 'examples', folder: 'examples', programs: [chromium, redis, postgres, nginx] },
     { name: 'browser', folder: '**/browser', workers: 2, cores: 1.5, programs: [chromium] },
     { name: 'demo', script: ['test:demo'], programs: [chromium] },
     { name: 'cross-browser', workers: 2, cores: 1.5, programs: [chromium, firefox, webkit, xvfb] },
