@@ -2,6 +2,7 @@
 // these tests also count the snapshots. sockets.test.ts covers failovers, outages and logins.
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { chromium } from 'playwright-core';
 import { afterAll, describe, expect, it } from 'vitest';
 import { headlessOptions } from '../../test-support/browsers/chromium-options.mjs';
@@ -53,6 +54,20 @@ describe.each(['event-source', 'trpc'])('%s', (folder) => {
       return pages;
     });
     expect(server.snapshots).toBe(6);
+  });
+
+  it('H21m: keeps a pinged connection on `online`, although its cookie has expired', async () => {
+    const { server, tabs, expectInSync } = await startFeed(browser, folder);
+    const pages = await tabs.open(1);
+    // The first message may come in the snapshot, before the connection has its cursor.
+    await expectInSync(pages);
+    await expectInSync(pages);
+
+    server.room.expireToken();
+    await pages[0]?.evaluate("dispatchEvent(new Event('online'))");
+    // A message that came first would show that the connection is alive.
+    await sleep(300);
+    await expectInSync(pages);
   });
 
   it('retries a snapshot that fails', async () => {
