@@ -38,7 +38,7 @@ export interface Request {
   onClose(outcome: Outcome): void;
 }
 
-interface Connection extends Request {
+export interface Connection extends Request {
   readonly startedAt: number;
   status: 'opening' | 'open' | 'silent' | Outcome;
   /** The last event that it has sent. */
