@@ -275,6 +275,17 @@ describe('reconnecting', () => {
     expect(FakeSocket.made.length).toBe(count);
   });
 
+  test('S12: ignores a ready that no welcome has preceded, and tries again later', async () => {
+    const client = await connect();
+    const socket = FakeSocket.last;
+    socket.receive({ type: 'ready', peer: 'me', resume: 'token-1', peers: [], seq: 0 });
+    await vi.advanceTimersByTimeAsync(500);
+    expect([client.state, socket.sent]).toEqual(['connecting', []]);
+
+    await vi.advanceTimersByTimeAsync(30_000);
+    expect(FakeSocket.last).not.toBe(socket);
+  });
+
   test('S16: spreads reconnects evenly over the window given in draining', async () => {
     let state = 1;
     // A deterministic uniform generator.

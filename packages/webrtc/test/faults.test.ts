@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { FakeSocket } from '../../signaling/test/fake-socket.ts';
 import { diagnose } from '../src/diagnosis.ts';
 import { run, startScripted } from './scripted-server.ts';
@@ -44,6 +44,20 @@ test.each([
   const denial = code === 4401 ? [expect.stringMatching(/^access-denied/)] : [];
   expect(faults()).toEqual([expect.stringMatching(`^signaling-refused: .*${reason}`), ...denial]);
   expect(FakeSocket.made).toHaveLength(3);
+});
+
+test.each([
+  ['signaling-refused', 1],
+  ['access-denied', 2],
+])('W5h: a transport that is closed in a listener for %s stays closed', async (fault, attempts) => {
+  const { transport, recorder } = await startScripted();
+  const onFault = vi.spyOn(recorder, 'fault').mockImplementation((code) => {
+    if (code === fault) void transport.close();
+  });
+
+  for (let count = 0; count < attempts; count += 1) await drop(4401, 'unauthorized');
+  expect(FakeSocket.made).toHaveLength(attempts);
+  expect(onFault).toHaveBeenCalledTimes(attempts);
 });
 
 test('W12: a peer that does not answer is reported after 5 s', async () => {

@@ -36,6 +36,7 @@ export async function startScripted(options: Partial<WebRtcOptions> = {}) {
   return {
     lists,
     transport,
+    recorder,
     linkCount: () => recorder.links.length,
     /** The number of pending peers in each discovery report. */
     pending: () => recorder.of('discovery').map(({ pending }) => pending),
