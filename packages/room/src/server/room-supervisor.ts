@@ -2,6 +2,7 @@ import { FaultWarnings, SYSTEM_CLOCK, within } from '@doyen/core/internal';
 import { attempt, CLOSE } from '@doyen/core/internal/network';
 import type { ServerSocket } from '@doyen/core/websocket';
 import { JournalDeadline } from '../replicated/runtime/journal-deadline.ts';
+import { RESTARTING } from '../transport/room-protocol.ts';
 import { ChangeReporter } from './changes.ts';
 import { joinAsMember, type Member, type MemberListener } from './member.ts';
 import { NO_ROOM, reporterOf } from './options.ts';
@@ -348,7 +349,6 @@ export class RoomSupervisor {
   }
 }
 
-const RESTARTING = 'restarting';
 const FAILED = "the room failed: see the server's log";
 /** How long an empty room stays open. It is long enough for a page to reload. */
 const IDLE_MS = 5000;
