@@ -26,6 +26,31 @@ test('R13c: a device does not log the input of a failed call either', async () =
   expect(stored('ada')).not.toContain('marker');
 });
 
+test.each(['stays open', 'reloads'])(
+  'R23b: a call that only her fork has granted is reported once if her page %s',
+  async (fate) => {
+    const { sim, open, ada, bob, cat } = await usedRoom();
+    sim.net.cut(SERVER_ID, 'ada', { oneWay: true });
+    await drive(sim, bob.actions.offer('seat'));
+    const calls = ['seat', 'other seat', 'ada: first'].map((item) => ada.actions.offer(item));
+    await sim.run(200);
+    sim.net.partition([['ada']]);
+    expect(await drive(sim, Promise.all(calls))).toEqual([2, 3, false]);
+
+    await sim.run(1000);
+    if (fate === 'reloads') sim.crash('ada');
+    const page = fate === 'reloads' ? open('ada') : ada;
+    sim.net.heal();
+    await sim.run(30_000);
+    expect(page.value).toEqual(['ada: first', 'seat', 'other seat']);
+
+    sim.crash('ada');
+    const next = open('ada');
+    await sim.run(15_000);
+    expect([page, next, bob, cat].map(({ undone }) => undone)).toEqual([['seat'], [], [], []]);
+  },
+);
+
 test('D33b: a caller gets a detailed error whole, and a huge one as a summary', async () => {
   const { sim, bob } = await usedRoom();
   const errorOf = (input: unknown) => drive(sim, bob.actions.quote(input)).catch((error) => error);
