@@ -24,7 +24,10 @@ const definition = {
   initialValue: [],
   actions: {
     add: (list: string[], item: string) => list.push(item),
-    buy: (list: string[]) => list.push('seat'),
+    buy(list: string[]) {
+      if (list.includes('seat')) throw new Error('Taken');
+      list.push('seat');
+    },
   },
   overwrite: [],
   version: 1,
@@ -129,6 +132,42 @@ describe('a forgotten caller', () => {
     const next = forgetAnn(step(forkA, { replay: ann.save(forkA, forkA.time) }));
     expect(step(next, { sent: ann.sendTo(next) }).value).toEqual(ONCE);
     expect(ann.errors).toMatchObject([{ code: 'interrupted' }]);
+  });
+});
+
+describe('replays without an effect that are dated ahead', () => {
+  const soldOut = { ...forkB, value: ['seat'] };
+  const purchase = { id: 1, name: 'buy', from: ANN, time: forkB.time + 23 * HOUR_MS };
+
+  /** Invents enough callers for the table to forget the first ones. */
+  function flood(start: Snapshot, fields: Partial<LoggedCall> = {}): Snapshot {
+    let snapshot = start;
+    for (let batch = 0; batch < 100 && snapshot.horizon === 0; batch += 1) {
+      const replay = Array.from({ length: 100 }, (_, at) => {
+        return { ...purchase, ...fields, from: { ...ANN, instance: `viewer ${batch}/${at}` } };
+      });
+      // The log would fill up, and plays no part here.
+      snapshot = { ...step(snapshot, { replay }), log: start.log };
+    }
+
+    expect(snapshot.horizon).toBeGreaterThan(0);
+    return snapshot;
+  }
+
+  test.each([
+    ['fail', {}],
+    ['claim to have failed', { error: 'Refused' }],
+  ])('R8a: do not shut out a later offline call if they %s', (_, fields) => {
+    const replay = [{ id: 1, name: 'add', input: 'milk', from: ANN, time: forkB.time + HOUR_MS }];
+    const later = hoursAhead(flood(soldOut, fields), 1);
+    expect(step(later, { replay }).value).toEqual(['seat', 'milk']);
+  });
+
+  test('R8a: one that has failed does not succeed later', () => {
+    const replay = [purchase];
+    const freed = { ...flood(step(soldOut, { replay })), value: [] };
+    expect(step(freed, { replay }).value).toEqual([]);
+    expect(step(forgetAnn(freed), { replay }).value).toEqual([]);
   });
 });
 

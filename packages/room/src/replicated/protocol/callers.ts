@@ -92,24 +92,38 @@ export function releaseOutcomes<Table extends CallerTable>(
   return result;
 }
 
-/** Keeps the table within its bounds (R8). */
-export function trimCallers<Table extends CallerTable>(table: Table): Table {
+/**
+ * Whether a record stays until its time has come, because it has a failed replay that is dated
+ * ahead. Any visitor can cause one, and forgetting it would move the horizon into the future (R8a).
+ */
+export function isPinned({ undoneId, time }: CallerRecord, now: number): boolean {
+  return undoneId !== undefined && time > roundRecordTime(now);
+}
+
+/**
+ * Keeps the table within its bounds (R8).
+ *
+ * @param now - The state's time. Without it, no record is pinned.
+ */
+export function trimCallers<Table extends CallerTable>(table: Table, now = Infinity): Table {
   let result = table;
   while (sizeOf(result.callers) > MAX_CALLER_TABLE_BYTES && result.callers.some(hasOutcomes)) {
     const oldest = result.callers.filter(hasOutcomes).reduce((a, b) => (a.index < b.index ? a : b));
     result = withRecord(result, { ...oldest, outcomes: [] });
   }
-  while (result.callers.length > MAX_CALLER_RECORDS) result = retireGroup(result);
+  while (result.callers.length > MAX_CALLER_RECORDS) result = retireGroup(result, now);
   while (result.retired.length > MAX_RETIRED_GROUPS) result = forgetGroup(result);
   // Real instances never reach this limit. Invented ones could make the state too large to save.
   while (sizeOf(result.retired) > MAX_RETIRED_BYTES) result = forgetGroup(result);
   return result;
 }
 
-/** A retired caller loses its outcomes, so those that wait for none go first. */
-function retireGroup<Table extends CallerTable>(table: Table): Table {
+/** A retired caller loses its outcomes, so those that wait for none go first, and pinned ones last. */
+function retireGroup<Table extends CallerTable>(table: Table, now: number): Table {
+  const rankOf = (record: CallerRecord) =>
+    isPinned(record, now) ? 2 : Number(hasOutcomes(record));
   const records = [...table.callers]
-    .sort((a, b) => Number(hasOutcomes(a)) - Number(hasOutcomes(b)) || a.index - b.index)
+    .sort((a, b) => rankOf(a) - rankOf(b) || a.index - b.index)
     .slice(0, GROUP_SIZE);
   const group: RetiredGroup = {
     index: Math.max(...records.map(({ index }) => index)),

@@ -1,8 +1,8 @@
 // What a call leaves in the caller table and in the log.
 import type { Execution } from '../actions.ts';
-import { roundRecordTime } from '../callers.ts';
+import { isPinned, roundRecordTime } from '../callers.ts';
 import { previousIdOf } from '../log.ts';
-import type { CallerRecord, LoggedCall, OpenSnapshot } from '../snapshot.ts';
+import type { CallerRecord, LoggedCall } from '../snapshot.ts';
 
 export interface FinishedCall {
   readonly call: LoggedCall;
@@ -19,14 +19,14 @@ export function callerRecordOf(
   reply: Execution['outcome'] | undefined,
 ): CallerRecord {
   const { id, from } = call;
-  const { snapshot, outcome } = execution;
+  const { snapshot } = execution;
   const outcomes = old?.outcomes ?? [];
   const record: Writable<CallerRecord> = {
     ...old,
     instance: from.instance,
     id,
     index: snapshot.index,
-    time: Math.max(old?.time ?? 0, recordTimeOf(snapshot, call)),
+    time: Math.max(old?.time ?? 0, recordTimeOf(execution, call)),
     outcomes: reply ? [...outcomes, { id, ...reply }] : outcomes,
   };
   if (!isReplay) return record;
@@ -37,7 +37,7 @@ export function callerRecordOf(
     record.undoneId = previousId;
     record.skippedId = previousId;
   }
-  if ('error' in outcome && call.error === undefined) record.undoneId = id;
+  if (isUndone(execution, call)) record.undoneId = id;
   return record;
 }
 
@@ -64,9 +64,28 @@ export function logEntryOf({ call, isReplay, execution, old }: FinishedCall): Lo
  * becoming the horizon, which would shut out every later replay of an unknown caller. See
  * docs/internals/AT-MOST-ONCE.md for the gap that this leaves.
  */
-function recordTimeOf(snapshot: OpenSnapshot, call: LoggedCall): number {
-  const time = Math.max(snapshot.time, Math.min(call.time, snapshot.time + MAX_FORK_SKEW_MS));
-  return roundRecordTime(time);
+function recordTimeOf(execution: Execution, call: LoggedCall): number {
+  const now = execution.snapshot.time;
+  const isAhead = call.time > now && mayBeDatedAhead(execution, call);
+  return roundRecordTime(isAhead ? Math.min(call.time, now + MAX_FORK_SKEW_MS) : now);
+}
+
+/**
+ * A visitor who may change nothing must not be able to move the horizon ahead (R8a). A replay that
+ * has just failed still needs its time, or a second one could succeed after the user was told of
+ * the rollback. Its record is therefore pinned, and the limit leaves room for other callers.
+ */
+function mayBeDatedAhead(execution: Execution, call: LoggedCall): boolean {
+  if (!isUndone(execution, call)) return execution.hasChanged?.() === true;
+
+  const { callers, time } = execution.snapshot;
+  return callers.filter((record) => isPinned(record, time)).length < MAX_PINNED_RECORDS;
+}
+
+/** Whether a replay has failed, although the call's first run succeeded. */
+function isUndone({ outcome }: Execution, call: LoggedCall): boolean {
+  return 'error' in outcome && call.error === undefined;
 }
 
 const MAX_FORK_SKEW_MS = 86_400_000;
+const MAX_PINNED_RECORDS = 64;
