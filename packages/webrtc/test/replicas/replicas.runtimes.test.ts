@@ -183,7 +183,9 @@ test.concurrent.for(Object.entries(PROGRAMS))(
     await settle();
     for (let round = 0; round < 3; round++)
       await replace(running()[0]?.runtime as Runtime, 'SIGKILL');
-    for (const runtime of RUNTIMES) await replace(runtime, 'SIGTERM');
+    // PM2 stops a Node process with SIGINT.
+    for (const runtime of RUNTIMES)
+      await replace(runtime, runtime === 'node' ? 'SIGINT' : 'SIGTERM');
     const gaps = runs.slice(1).map(({ from }, index) => from - (runs[index]?.to ?? NaN));
     expect(gaps.length).toBeGreaterThanOrEqual(4);
     expect(Math.min(...gaps)).toBeGreaterThanOrEqual(0);
