@@ -108,9 +108,10 @@ export class Connection {
       end: () => this.#finish(() => owner.onEnd()),
       emit: (...args) => {
         if (!this.isActive) return;
+        const hadAdvanced = this.hasAdvanced;
         this.#onLife();
         emit(...args);
-        if (this.hasAdvanced) owner.onAnswer(0);
+        if (this.hasAdvanced && !hadAdvanced) owner.onAnswer(0);
       },
       watchdog: (ms) => {
         const alive = watchdogOf(controls, clock)(ms);
