@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { roomIdOf } from '@doyen/core/websocket';
@@ -51,15 +51,28 @@ test.concurrent('D40: a process that wakes to find its lock taken confirms nothi
   expect([bob.value, await second.ask('errors')]).toEqual([['ann', 'bob', 'after'], []]);
 });
 
-test.concurrent('D40: a second server waits 15 s, and then says to use a database', async (context) => {
+test.concurrent('D40: a second server waits 15 s, and then names the folder and the remedy', async (context) => {
   const { expect } = context;
   const { start, directory } = setUp(context);
   await start();
   const second = createRoomServer({ initial: {}, actions: {}, authorize: () => true, directory });
   context.onTestFinished(() => second.close());
   const startedAt = performance.now();
-  await expect(second.listen()).rejects.toThrow(/another process .* pass a database/);
+  await expect(second.listen()).rejects.toThrow(
+    `another process has been using ${directory} for 15 s. Stop it first, or pass a database`,
+  );
   expect(performance.now() - startedAt).toBeGreaterThan(15_000);
+});
+
+test.concurrent('D40: files that are not claims, such as those of an earlier lock, keep nobody out', async (context) => {
+  const { start, directory } = setUp(context);
+  mkdirSync(path.join(directory, 'lock'));
+  writeFileSync(path.join(directory, 'lock/.DS_Store'), '');
+  writeFileSync(path.join(directory, 'owner'), crypto.randomUUID());
+
+  const ann = await (await start()).visit('ann');
+  context.expect(await ann.actions.add('ann', { final: true })).toBe(1);
+  context.expect(readdirSync(path.join(directory, 'lock'))).toContain('.DS_Store');
 });
 
 test.concurrent("D5: one room's damaged file closes only that room, and is left untouched", async (context) => {

@@ -1,7 +1,7 @@
 // Runs the guide's servers with node, and its pages in this process.
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { readdirSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { build } from 'esbuild';
@@ -9,7 +9,7 @@ import { expect, type TestContext, test, vi } from 'vitest';
 import { root } from '../../../../test-support/programs/workspace.mjs';
 import { createSecret } from '../../src/index.ts';
 import { GUIDE, open, snippet, withDefinition } from '../server/guide.ts';
-import { createFolder, SOON, visitorsOf } from '../server/site.ts';
+import { createFolder, SOON } from '../server/site.ts';
 import { FOR_NODE } from './process.ts';
 
 /** Bundles a server that prints its port first, and returns a function that starts it. */
@@ -18,8 +18,8 @@ async function prepare(context: TestContext, code: string) {
   const contents = withDefinition(code);
   const stdin = { contents, loader: 'ts', resolveDir: import.meta.dirname } as const;
   await build({ ...FOR_NODE, stdin, outfile: path.join(cwd, 'server.mjs') });
-  return async ([command = process.execPath, ...args]: string[] = []) => {
-    const child = spawn(command, [...args, 'server.mjs'], { cwd });
+  return async () => {
+    const child = spawn(process.execPath, ['server.mjs'], { cwd });
     const exited = once(child, 'exit');
     const end = (signal: NodeJS.Signals) => child.kill(signal) && exited;
     context.onTestFinished(async () => void (await end('SIGKILL')));
@@ -53,47 +53,21 @@ test("D40: the guide's cinema needs no setup, and keeps a sold seat through a ki
   await buy(second.port);
   expect(notify.mock.calls).toEqual([['A1 is yours.'], ['Seat taken']]);
   expect(await second.end('SIGTERM')).toEqual([0, null]);
-  expect(existsSync(path.join(folder, 'lock'))).toBe(false);
+  expect(readdirSync(path.join(folder, 'lock'))).toEqual([]);
 });
 
-/** It sends itself SIGTERM, and prints its port if it survives. */
-const SIGNALED = `
-  const { createRoomServer } = await import('@doyen/room/node');
-  const actions = { add: (list, item) => list.push(item) };
-  const rooms = createRoomServer({ initial: [], actions, directory: 'rooms', authorize: () => true });
-  const { port } = await rooms.listen();
-  // Signals are handled in order. A listener for SIGTERM itself would change the outcome.
-  process.on('SIGWINCH', () => console.log(port));
-  process.kill(process.pid, 'SIGTERM');
-  process.kill(process.pid, 'SIGWINCH');`;
+/** Any listener for a signal would have to wait for the event loop, which this blocks. */
+const BLOCKED = `
+  import { createRoomServer } from '@doyen/room/node';
+  const rooms = createRoomServer({ initial: [], actions: {}, authorize: () => true });
+  console.log((await rooms.listen()).port);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20_000);
+  process.exit();`;
 
-/** Creates a PID namespace, or imitates one on a system that forbids that. */
-function asFirstProcess() {
-  const flags = ['--map-root-user', '--pid', '--fork', '--kill-child'];
-  if (spawnSync('unshare', [...flags, 'true']).status === 0) {
-    return { prelude: '', command: ['unshare', ...flags, process.execPath] };
-  }
-
-  const prelude = `Object.defineProperty(process, 'pid', { value: 1 });
-    process.kill = (_pid, signal) => process.emit(signal);`;
-  return { prelude, command: [] };
-}
-
-test.for([
-  { where: "as a container's first process", ...asFirstProcess() },
-  {
-    where: 'if the app began to listen for it before the import',
-    prelude: "process.once('SIGTERM', () => {});",
-    command: [],
-  },
-])('D40a: a server keeps its lock after SIGTERM $where', async ({ prelude, command }, context) => {
-  const start = await prepare(context, prelude + SIGNALED);
-  const { port, cwd, errors } = await start(command);
-  expect(existsSync(path.join(cwd, 'rooms/lock'))).toBe(true);
-
-  const room = await visitorsOf(port, context).visit('ann');
-  expect(await room.actions.add('after', { final: true })).toBe(1);
-  expect(errors).toEqual([]);
+test('D40a: Ctrl-C ends a server whose process is blocked', async (context) => {
+  const start = await prepare(context, BLOCKED);
+  const { end } = await start();
+  expect(await end('SIGINT')).toEqual([null, 'SIGINT']);
 });
 
 const APP = `
