@@ -61,6 +61,11 @@ export async function command(instance: Instance, room: string, purpose: Command
   throw new Error(`The instance at ${instance.url} is closing or busy (${response.statusCode}).`);
 }
 
+/** Whether `forward()` has failed because the owner did not answer in time. */
+export function isUnanswered(error: unknown): boolean {
+  return Object(error).cause instanceof NoAnswerError;
+}
+
 /** Answers an upgrade request without upgrading. */
 export function respond(socket: Duplex, status: number): void {
   const head = `HTTP/1.1 ${status} ${http.STATUS_CODES[status]}\r\nConnection: close\r\nContent-Length: 0`;
@@ -88,6 +93,8 @@ function ownAddress(): string {
   );
   return found?.address ?? '127.0.0.1';
 }
+
+class NoAnswerError extends Error {}
 
 interface Answer {
   readonly response: IncomingMessage;
@@ -119,7 +126,10 @@ function send(
     });
 
     // The kernel accepts connections even for a frozen process, so only a timeout detects one.
-    const timer = setTimeout(() => request.destroy(new Error('it did not answer')), timeoutMs);
+    const timer = setTimeout(
+      () => request.destroy(new NoAnswerError('it did not answer')),
+      timeoutMs,
+    );
     request.on('error', reject).on('close', () => clearTimeout(timer));
 
     request.on('upgrade', (response, upgraded, head) => {

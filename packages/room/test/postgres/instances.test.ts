@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { roomIdOf } from '@doyen/core/websocket';
 import type { Plugin } from 'esbuild';
 import pg from 'pg';
-import { afterAll, type TestContext, test } from 'vitest';
+import { afterAll, type TestContext, test, vi } from 'vitest';
 import { startPostgres } from '../../../../test-support/brokers/postgres.mjs';
 import { startBalancer } from '../../../../test-support/network/balancer.mjs';
 import { createRoomServer } from '../../src/node/index.ts';
@@ -61,7 +61,7 @@ async function setUp(context: TestContext, { postgres = shared, program = startP
     const room = { initial: {}, actions: {}, authorize: () => true };
     const rooms = createRoomServer({ ...room, database, ...options });
     context.onTestFinished(() => rooms.close().then(() => database.end()));
-    return rooms;
+    return Object.assign(rooms, { database });
   }
   return { start, create, sql, ownerAmong, site: visitorsOf(balancer.port, context) };
 }
@@ -243,6 +243,40 @@ test.concurrent('D42: a failure to forward names instanceUrl', async (context) =
   await context.expect(other.intrude([])).rejects.toThrow('503');
   await context.expect.poll(async () => String(await other.ask('errors'))).toContain('instanceUrl');
 });
+
+test.concurrent.for([
+  { fate: 'stop', title: 'shuts down is not reported', isReported: false },
+  { fate: 'kill', title: 'crashes is reported', isReported: true },
+  { fate: 'freeze', title: 'hangs until its lease has expired is reported', isReported: true },
+] as const)(
+  'D42a: an owner that is located and then $title',
+  async ({ fate, isReported }, context) => {
+    const { expect } = context;
+    const { start, create, sql } = await setUp(context);
+    const owner = await start();
+    await owner.visit('ann');
+    const onError = vi.fn();
+    const rooms = create({ onError });
+    const { port } = await rooms.listen();
+
+    // Hold back the answer to the first lookup until it is out of date.
+    const query = rooms.database.query.bind(rooms.database);
+    const spy = vi.spyOn(rooms.database, 'query').mockImplementation(async (config) => {
+      const result = await query(config);
+      if (!Object(config).text.includes('select room, id, url')) return result;
+
+      spy.mockRestore();
+      await owner[fate]();
+      const lease = fate === 'freeze' ? '0 s' : '1 min';
+      await sql(`update doyen.instances set expires_at = now() + interval '${lease}'`);
+      return result;
+    });
+
+    await expect(visitorsOf(port, context).intrude([])).rejects.toThrow('503');
+    const report = expect.stringContaining(`Could not reach the instance at http://${owner.host}`);
+    expect(onError.mock.calls.map(([error]) => error.message)).toEqual(isReported ? [report] : []);
+  },
+);
 
 test.concurrent('D43: any instance removes members and deletes a room', async (context) => {
   const { expect } = context;

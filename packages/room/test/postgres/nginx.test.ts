@@ -1,7 +1,6 @@
 // Runs the guide's nginx block in front of the guide's server. Only their ports are changed.
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import type { ClientRequest } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { build } from 'esbuild';
@@ -40,7 +39,7 @@ const postgres = await startPostgres();
 afterAll(() => postgres.close());
 
 test("D32, D35: the guide's server is deployed behind the guide's proxy, and misses no sale", async (context) => {
-  const { start, visit, origin, reported, holdRequestsUntil } = await deploy(context, SITE);
+  const { start, visit, origin, reported } = await deploy(context, SITE);
   let old = await start(0);
   const room = await visit();
   const sold: string[] = [];
@@ -57,11 +56,7 @@ test("D32, D35: the guide's server is deployed behind the guide's proxy, and mis
     const isLast = sold.length === 9;
     if (isLast) await room.node.leave();
     const visits = reported('visit').length;
-    // A page that returns while the old instance is exiting can be forwarded to its closed port,
-    // which the new instance logs. instances.test.ts has the deploys in which pages do not wait.
-    const stopped = old.stop();
-    holdRequestsUntil(stopped);
-    expect(await stopped).toEqual([0, null]);
+    expect(await old.stop()).toEqual([0, null]);
     expect(reported('sold').at(-1)).toEqual(sold);
 
     if (!isLast) await expect.poll(() => reported('visit').length, SOON).toBeGreaterThan(visits);
@@ -136,12 +131,6 @@ async function deploy(context: TestContext, site: string) {
   );
   context.onTestFinished(() => proxy.close());
 
-  let gate = Promise.resolve<unknown>(undefined);
-  const holdRequestsUntil = (event: unknown) => {
-    gate = Promise.resolve(event);
-  };
-  const finishRequest = (request: ClientRequest) => void gate.then(() => request.end());
-
   // The page has a public name, because the server is more lenient with origins on loopback.
   const host = `app.example:${proxy.port}`;
   const origin = `http://${host}`;
@@ -149,14 +138,14 @@ async function deploy(context: TestContext, site: string) {
     constructor(url: string) {
       // The server must ignore the addresses that a client claims to have.
       const headers = { host, 'x-real-ip': '203.0.113.1', 'x-forwarded-for': '203.0.113.2, ::3' };
-      super(url, { origin, headers, localAddress: PAGE_ADDRESS, finishRequest });
+      super(url, { origin, headers, localAddress: PAGE_ADDRESS });
     }
   }
   const leaving = new AbortController();
   context.onTestFinished(() => leaving.abort());
   const options = { cluster: CLUSTER, WebSocket: PageSocket, signal: leaving.signal };
   const visit = () => visitorsOf(proxy.port, context).visit('ann', options);
-  return { ...servers, origin, visit, holdRequestsUntil };
+  return { ...servers, origin, visit };
 }
 
 async function prepareServers(context: TestContext) {
