@@ -1,6 +1,7 @@
 // The Paxos acceptor (Lamport, "Paxos Made Simple", section 2.2).
 import { sizeOf } from '../value/json.ts';
 import { type Ballot, compareBallots, compareStamps, NO_BALLOT, stampOf } from './ballot.ts';
+import { applyDelta } from './delta.ts';
 import { addChunk, applyUpdate, type History, updateSince } from './history.ts';
 import type { Message, Request, Write } from './messages.ts';
 import { headerOf } from './snapshot.ts';
@@ -20,9 +21,14 @@ export function emptyAcceptor(voter: string | null): AcceptorState {
 /**
  * Applies a request atomically. Returns the same object if there is nothing new to store (R2).
  *
+ * @param apply - Applies each of the request's deltas.
  * @throws if the request contains a malformed delta.
  */
-export function applyRequest(state: AcceptorState, request: Write): AcceptorState {
+export function applyRequest(
+  state: AcceptorState,
+  request: Write,
+  apply = applyDelta,
+): AcceptorState {
   const { ballot } = request;
   if (request.type === 'chunk') {
     // Another ballot may continue another fork, whose chunks have the same numbers.
@@ -35,7 +41,7 @@ export function applyRequest(state: AcceptorState, request: Write): AcceptorStat
   if (compareBallots(ballot, state.promised) < 0) return state;
 
   if (request.type === 'accept' && request.update) {
-    const history = applyUpdate(state.history, request.update);
+    const history = applyUpdate(state.history, request.update, apply);
     // A delayed update can carry a snapshot that this acceptor is already past. Storing it would
     // take back a step that has been acknowledged, and perhaps committed on the strength of that
     // vote.

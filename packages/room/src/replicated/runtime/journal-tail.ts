@@ -23,7 +23,7 @@ export class JournalTail {
 
   /**
    * Waiting until the tail outgrows the checkpoint keeps write amplification low. However, even a
-   * short entry can copy the widest part of the state when it is replayed. A large state with
+   * short entry can copy the state's longest array when it is replayed. A large state with
    * thousands of them would take minutes to open, so their number is limited too (R39).
    *
    * @param stateCount - How many states the checkpoint holds, each with entries of its own.
