@@ -1,5 +1,7 @@
 import { SERVER_ID } from '@doyen/core/internal';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import { driverOf } from '../../../../test-support/simulated-links.ts';
+import { decode } from '../../../core/src/engines/mesh/machine/wire/message.ts';
 import { namedRoom, usedRoom } from './named-room.ts';
 import { drive } from './room.ts';
 import { codesOf, range } from './story.ts';
@@ -16,6 +18,24 @@ it('D27: a tab without a socket calls through its sibling, and counts as online'
     ['ada: first', 'ada: relayed'],
     ['ada', 'cat'],
   ]);
+});
+
+it('D27a: the server looks for an absent page only through pages of the same user', async () => {
+  const { sim, open, ada, bob } = await usedRoom();
+  const sibling = open('ada/2');
+  await sibling.add('second');
+  const inboxes = [sibling, bob].map(({ node }) => vi.spyOn(driverOf(node).machine, 'receive'));
+
+  sim.crash('ada');
+  await bob.add('third');
+  await sim.run(10_000);
+
+  const wasAsked = inboxes.map(({ mock }) =>
+    mock.calls
+      .map(([, bytes]) => decode(bytes))
+      .some((message) => message.type === 'relay' && message.target === ada.node.instance),
+  );
+  expect(wasAsked).toEqual([true, false]);
 });
 
 it("D27: a user's next page replays offline work and saved calls, also across a deploy", async () => {
