@@ -35,7 +35,7 @@ test('Close, Crash and Hang on a leading peer each cause a failover that loses n
 });
 
 test('a peer works for another browser’s leader in a private room', async ({ tabs }) => {
-  const room = { cluster: `private=${createSecret()}`, query: ENDLESS_WORK };
+  const room = { cluster: `room=${createSecret()}`, query: ENDLESS_WORK };
   const [leader, host] = [await tabs.open(room), await tabs.open(room)];
   const { epoch } = await agree([leader, host]);
   const peer = await host.addPeer();

@@ -5,7 +5,7 @@ import { readCode } from './qr-code.ts';
 import type { Tab } from './tab.ts';
 import { agree, expect, test } from './tabs.ts';
 
-const LINK = /^http:\/\/.+#private=([\w-]{43})$/;
+const LINK = /^http:\/\/.+#room=([\w-]{43})$/;
 
 /** Presses the button by keyboard, and returns the link once the tab is in its new room. */
 async function makeRoom({ page }: Tab): Promise<string> {
@@ -100,13 +100,13 @@ async function expectRefusal(page: Page, url: string, why: string): Promise<void
 }
 
 test('a malformed private link shows an error and joins no room', async ({ page, demo }) => {
-  const url = `http://localhost:${demo.port}/picture.html#private=abc`;
+  const url = `http://localhost:${demo.port}/picture.html#room=abc`;
   await expectRefusal(page, url, 'damaged or incomplete');
 });
 
 for (const name of ['editor', 'database']) {
   test(`the ${name} page rejects a private link`, async ({ page, demo }) => {
-    const url = `http://localhost:${demo.port}/${name}.html#private=${createSecret()}`;
+    const url = `http://localhost:${demo.port}/${name}.html#room=${createSecret()}`;
     await expectRefusal(page, url, 'only the Picture page has');
   });
 }

@@ -8,7 +8,7 @@ for (const name of ['poker', 'board']) {
     room,
   }) => {
     const [host, guest] = [await browser.newPage(), await browser.newPage()];
-    const fragment = name === 'poker' ? room : createSecret();
+    const fragment = name === 'poker' ? room : `room=${createSecret()}`;
     await host.goto(`http://localhost:${demo.port}/${name}.html#${fragment}`);
     await host.getByText(/Take a seat|Nobody who has/).waitFor();
 

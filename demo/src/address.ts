@@ -48,7 +48,7 @@ export function nameIn(url: URL): string {
 
 /** Also matches truncated or mangled private links, so they are never treated as names. */
 function secretIn({ hash }: URL): string | null {
-  return /^#private(?![\w.-])=?(.*)/i.exec(hash)?.[1] ?? null;
+  return /[#&]room(?![\w.-])=?([^&]*)/i.exec(hash)?.[1] ?? null;
 }
 
 /** Returns a WebSocket URL on the page's host. */

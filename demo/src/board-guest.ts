@@ -3,7 +3,7 @@ import { socketUrl } from './address.ts';
 import { byId } from './view/element.ts';
 
 mount(byId('board'), {
-  secret: location.hash.slice(1),
+  secret: new URLSearchParams(location.hash.slice(1)).get('room') ?? '',
   signaling: socketUrl(new URL(location.href), 'v1'),
   name: 'Leo',
 });

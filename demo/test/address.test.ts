@@ -17,18 +17,18 @@ test('the sanitized URL fragment is the cluster name', () => {
 });
 
 test('a private link’s secret never becomes part of a name', () => {
-  expect(read('http://a/#private=Se-cr_et')).toMatchObject({
+  expect(read('http://a/#room=Se-cr_et')).toMatchObject({
     secret: 'Se-cr_et',
     cluster: 'private',
   });
-  expect(read('http://a/#private-orders')).toMatchObject({
+  expect(read('http://a/#room-orders')).toMatchObject({
     secret: null,
-    cluster: 'private-orders',
+    cluster: 'room-orders',
   });
-  expect(() => nameIn(new URL('http://a/#private=Se-cr_et'))).toThrow('only the Picture page');
+  expect(() => nameIn(new URL('http://a/#room=Se-cr_et'))).toThrow('only the Picture page');
 });
 
-test.each(['private', 'private=', 'Private=abc', 'private%3Dabc'])(
+test.each(['room', 'room=', 'Room=abc', 'room%3Dabc', 'a=b&room=abc'])(
   'a malformed private link is not treated as a public room: #%s',
   (hash) => {
     expect(read(`http://a/#${hash}`).secret).not.toBeNull();

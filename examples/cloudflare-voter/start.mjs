@@ -9,4 +9,4 @@ const secret = randomBytes(32).toString('base64url');
 const folder = fileURLToPath(new URL('node_modules/.workerd', import.meta.url));
 await startPlatform({ folder, secret, port: 8790 });
 console.log('Open each of these pages once:');
-for (const id of ['ada', 'bob']) console.log(`  ${local[0]}?id=${id}#${secret}`);
+for (const id of ['ada', 'bob']) console.log(`  ${local[0]}?id=${id}#room=${secret}`);

@@ -6,7 +6,7 @@ import { attempt, element, listItem } from '../common/page.ts';
 import { openTickets, VOTERS } from './tickets.js';
 
 const query = new URLSearchParams(location.search);
-const secret = location.hash.slice(1);
+const secret = new URLSearchParams(location.hash.slice(1)).get('room') ?? '';
 const id = query.get('id') ?? 'ada';
 element('h1').textContent = document.title = `Tickets: ${id}`;
 

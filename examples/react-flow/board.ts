@@ -8,7 +8,8 @@ const setUnseeded = (secret: string | null) =>
 
 /** Reads the link's secret, or creates the link of a new board. Call it once, as the page loads. */
 export function boardSecret() {
-  if (!location.hash) setUnseeded(secretFromUrl());
+  const isNew = !new URLSearchParams(location.hash.slice(1)).get('room');
+  if (isNew) setUnseeded(secretFromUrl());
   return secretFromUrl();
 }
 

@@ -4,7 +4,7 @@ import { byId, setAttributes, setText } from './element.ts';
 /** Wires up the private room buttons. Changing the URL fragment reloads the page. */
 export function offerPrivateRoom(): void {
   byId('private-room').addEventListener('click', () => {
-    location.hash = `private=${createSecret()}`;
+    location.hash = `room=${createSecret()}`;
   });
   byId('copy-link').addEventListener('click', copyLink);
 }

@@ -41,7 +41,7 @@ it('R2, R3: two browsers and a Durable Object survive the loss of each voter and
     );
     onTestFinished(() => context.close());
     const page = await context.newPage();
-    await page.goto(`${site.origin}/?id=${id}&port=${port}#${secret}`);
+    await page.goto(`${site.origin}/?id=${id}&port=${port}#room=${secret}`);
     return page;
   };
 

@@ -38,10 +38,10 @@ it('with a server, a board is seeded once, and opens after its creator has left'
     return page;
   };
 
-  // Ada creates the link, but cannot reach the server until she reloads.
+  // Ada creates the link over a login's fragment, but cannot reach the server until she reloads.
   const ada = await open(
-    `${site.origin}/?server=ws://127.0.0.1:${workerd.port}`,
-    'if (!location.hash) WebSocket = class extends EventTarget { close() {} };',
+    `${site.origin}/?server=ws://127.0.0.1:${workerd.port}#_=_`,
+    "if (location.hash === '#_=_') WebSocket = class extends EventTarget { close() {} };",
   );
   await shows(ada, 'Joining the board…');
   const link = await ada.evaluate(() => location.href);
@@ -56,7 +56,7 @@ it('with a server, a board is seeded once, and opens after its creator has left'
   await shows(await open(link), '5 cards, 3 arrows · Saved · Connected');
   const duplicate = await open(
     link,
-    "history.replaceState({ unseeded: location.hash.slice(1) }, '')",
+    "history.replaceState({ unseeded: location.hash.split('=')[1] }, '')",
   );
   await shows(duplicate, '5 cards, 3 arrows · Saved · Connected');
 });

@@ -8,7 +8,7 @@ import { formatValue } from '../base/validation.ts';
  * @returns 32 random bytes, encoded as 43 base64url characters.
  * @example
  * const secret = createSecret();
- * const invitation = `${location.origin}/#${secret}`;
+ * const invitation = `${location.origin}/#room=${secret}`;
  */
 export function createSecret(): string {
   return base64url(crypto.getRandomValues(new Uint8Array(32)));

@@ -26,7 +26,7 @@ async function runIn(tab: Page, ...snippets: string[]): Promise<Page> {
     .replace(/^import .*|^export /gm, '')
     .replaceAll('ws://127.0.0.1:8787/v1', server.signaling);
   const { code } = await transform(source, { loader: 'ts' });
-  await tab.evaluate(`history.replaceState(null, '', '#${INVITATION}')`);
+  await tab.evaluate(`history.replaceState(null, '', '#room=${INVITATION}')`);
   await tab.evaluate(`(async () => { ${code} })()`);
   return tab;
 }

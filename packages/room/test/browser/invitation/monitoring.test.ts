@@ -55,8 +55,15 @@ const PAGE = `<a>Invite</a><script>
   link.onclick = (event) => {
     event.preventDefault();
     history.pushState(null, '', '/seats' + location.hash);
-    console.log(encodeURIComponent(location.href));
-    const error = new Error('Failed on ' + location.href);
+    const escaped = encodeURIComponent(location.href);
+    console.log(escaped);
+    const variants = [
+      location.href,
+      location.hash.slice(0, -2),
+      location.hash.replace('#', '#view=2&'),
+      encodeURIComponent(escaped),
+    ];
+    const error = new Error('Failed on ' + variants.join(' '));
     error.stack += '\\n    at inline (' + location.href + ':1:1)';
     report(error);
   };
@@ -79,7 +86,8 @@ test.each(CLIENTS)(
       collectUploads({ code, secret, sends }),
     ]);
 
-    const leak = new RegExp(`.{0,80}${secret}`, 'g');
+    // The end of a truncated secret is easy to guess.
+    const leak = new RegExp(`.{0,80}${secret.slice(0, 20)}`, 'g');
     expect(control.match(leak)).not.toBeNull();
     expect(filtered.match(leak)).toBeNull();
   },
@@ -103,7 +111,7 @@ async function collectUploads(options: { code: string; secret: string; sends: st
 
   // PostHog captures clicks only once it has its configuration, which precedes its first upload.
   const page = await browser.newPage();
-  await page.goto(`${site.origin}/#${options.secret}`);
+  await page.goto(`${site.origin}/#room=${options.secret}`);
   await expect.poll(() => /\/(envelope|flags)\//.test(uploads), EVENTUALLY).toBe(true);
   await page.click('a');
   const missing = () => options.sends.filter((text) => !uploads.includes(text));
