@@ -240,6 +240,26 @@ test.each([
   },
 );
 
+test('R27d: a new key does not wait for a room that cannot be reached', async () => {
+  const wrapTransport = () => Object.assign(memory({ network }), { start: vi.fn() });
+  let board = 'unreachable';
+  const join = (options: RoomJoinOptions) =>
+    joinRoom({
+      ...options,
+      ...settings(),
+      ...(board === 'unreachable' && { wrapTransport, server: 'ws://127.0.0.1:9' }),
+      initial: { board },
+      actions: {},
+    });
+  const { result, rerender } = renderHook(() => useRoom(cluster, join), {
+    wrapper: ({ children }) => createElement('div', { key: board }, children),
+  });
+
+  board = 'next';
+  rerender();
+  await waitFor(() => expect(result.current?.value).toEqual({ board: 'next' }));
+});
+
 test('a denial becomes the error', async () => {
   const { latest } = await mount();
   const fault = Object.assign(new Event('fault'), { code: 'access-denied', message: 'Sign in.' });
