@@ -1,5 +1,6 @@
 // What a deploy of `createRoomServer()` costs its pages, on PostgreSQL and over real sockets. The
-// call's wait is measured as in node-room.mjs, and the restart as in quiet.mjs.
+// call's wait is measured as in node-room.mjs, and the restart as in quiet.mjs. Here, rooms can
+// also be used boards, and Hocuspocus saves its documents in PostgreSQL too.
 //
 // DOYEN_BASELINE is the path of another built checkout, whose servers and pages appear as "before".
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,9 +11,23 @@ import { SETTLE_MS } from './quiet/times.mjs';
 import { checkoutsToCompare } from './stalls/checkout.mjs';
 import { row, spread, table } from './statistics.mjs';
 
-const FULL = { deploys: 3, outageMs: 8000, sizes: [150, 300, 600, 1500], settleMs: SETTLE_MS };
-const SMALL = { deploys: 1, sizes: [60] };
-const SMOKE = { deploys: 1, outageMs: 0, sizes: [3], settleMs: 0 };
+const FULL = {
+  deploys: 3,
+  outageMs: 8000,
+  settleMs: SETTLE_MS,
+  sizes: [150, 300, 600, 1500],
+  boardSizes: [75, 150],
+  board: { CARDS: 2000, EDITS: 64 },
+};
+const SMALL = { deploys: 1, sizes: [150, 300] };
+const SMOKE = {
+  deploys: 1,
+  outageMs: 0,
+  settleMs: 0,
+  sizes: [3],
+  boardSizes: [3],
+  board: { CARDS: 10, EDITS: 1 },
+};
 
 /** Prints what happens to one room, and then how soon many quiet pages are back. */
 export async function run({ isSmoke, isSmall }) {
@@ -29,11 +44,21 @@ export async function run({ isSmoke, isSmall }) {
     return sites;
   }
 
+  async function printRestarts(title, sizes, content) {
+    console.log();
+    table([title, 'server', ...RESTART_COLUMNS], []);
+
+    for (const size of sizes) {
+      const DATABASE_URL = await postgres.createDatabase();
+      const rival = { name: 'Hocuspocus', env: { CONTENDER: 'stored-hocuspocus', DATABASE_URL } };
+      await compareRestarts([rival, ...(await createSites())], size, { ...plan, content });
+    }
+  }
+
   try {
     await compareRooms(await createSites(), plan);
-    console.log();
-    table(['pages', 'code', ...RESTART_COLUMNS], []);
-    for (const size of plan.sizes) await compareRestarts(await createSites(), size, plan);
+    await printRestarts('pages in small rooms', plan.sizes, {});
+    await printRestarts('pages on boards', plan.boardSizes, plan.board);
   } finally {
     await postgres.close();
   }
@@ -63,12 +88,14 @@ async function compareRooms(sites, { deploys, outageMs }) {
   }
 }
 
-async function compareRestarts(sites, size, { settleMs }) {
-  const setups = await Promise.all(sites.map(({ name, env }) => open(name, env, size)));
+async function compareRestarts(sites, size, { settleMs, content }) {
+  const setups = await Promise.all(
+    sites.map(({ name, env }) => open(name, { ...env, ...content }, size)),
+  );
   try {
     await sleep(settleMs);
 
-    // The newer code goes first, so that the other checkout's idle pages can only count against it.
+    // The newer code goes first, so that the other servers' idle pages can only count against it.
     for (const setup of setups.toReversed()) {
       row(await measureRestart(setup));
       await close(setup);

@@ -19,6 +19,7 @@ const PARTS = [
   'node-room',
   'quiet',
   'deploys',
+  'boards',
   'room-list',
   'stalls',
   'replicas',

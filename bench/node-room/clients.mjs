@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { HocuspocusProvider, HocuspocusProviderWebsocket } from '@hocuspocus/provider';
 import { WebSocket as PlainSocket } from 'ws';
+import { addCards, moveCard } from '../boards/y-cards.mjs';
 import { importFromCheckout } from '../stalls/checkout.mjs';
 import { COUNTER } from './counter.mjs';
 
@@ -16,6 +17,8 @@ export async function visitRoom(port, cluster, user, WebSocket = PlainSocket) {
     room,
     onStatus: (listener) => room.subscribe(() => listener(room.status)),
     act: () => room.actions.add(undefined, { final: true }),
+    addCards: (count) => room.actions.addCards(count, { final: true }),
+    moveCard: (move) => room.actions.moveCard(move, { final: true }),
     leave: () => room.node.leave(),
   };
 }
@@ -42,16 +45,19 @@ export async function visitDocument(port, name, _user, WebSocket = PlainSocket) 
   provider.on('unsyncedChanges', ({ number }) => number === 0 && onSaved?.());
   await new Promise((resolve) => provider.on('synced', resolve).attach());
   const map = provider.document.getMap();
+  const edit = (change) =>
+    new Promise((resolve) => {
+      onSaved = resolve;
+      change();
+    });
   return {
     onStatus(listener) {
       provider.on('close', () => listener('connecting'));
       provider.on('synced', () => listener('connected'));
     },
-    act: () =>
-      new Promise((resolve) => {
-        onSaved = resolve;
-        map.set('count', (map.get('count') ?? 0) + 1);
-      }),
+    act: () => edit(() => map.set('count', (map.get('count') ?? 0) + 1)),
+    addCards: (count) => edit(() => addCards(provider.document, count)),
+    moveCard: (move) => edit(() => moveCard(provider.document, move)),
     leave() {
       provider.destroy();
       websocketProvider.destroy();

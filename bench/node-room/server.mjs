@@ -28,11 +28,39 @@ async function serveRooms() {
   return (await rooms.listen({ port })).port;
 }
 
-async function serveHocuspocus() {
+async function serveHocuspocus(hooks) {
   const { Server } = await import('@hocuspocus/server');
-  const server = new Server({ port, address: '127.0.0.1', quiet: true, stopOnSignals: false });
+  const server = new Server({
+    ...hooks,
+    port,
+    address: '127.0.0.1',
+    quiet: true,
+    stopOnSignals: false,
+  });
   await server.listen();
   return server.address.port;
+}
+
+/** Saves whole documents in PostgreSQL, as Hocuspocus's database extension does. */
+async function serveStoredHocuspocus() {
+  const Y = await import('yjs');
+  const pool = await openPool();
+  await pool.query('CREATE TABLE IF NOT EXISTS documents (name text PRIMARY KEY, state bytea)');
+
+  return serveHocuspocus({
+    async onLoadDocument({ documentName, document }) {
+      const { rows } = await pool.query('SELECT state FROM documents WHERE name = $1', [
+        documentName,
+      ]);
+      if (rows[0]) Y.applyUpdate(document, rows[0].state);
+    },
+    async onStoreDocument({ documentName, document }) {
+      await pool.query(
+        'INSERT INTO documents VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET state = $2',
+        [documentName, Y.encodeStateAsUpdate(document)],
+      );
+    },
+  });
 }
 
 /**
@@ -61,7 +89,12 @@ async function serveBare() {
   return server.address().port;
 }
 
-const SERVERS = { doyen: serveRooms, hocuspocus: serveHocuspocus, bare: serveBare };
+const SERVERS = {
+  doyen: serveRooms,
+  hocuspocus: serveHocuspocus,
+  'stored-hocuspocus': serveStoredHocuspocus,
+  bare: serveBare,
+};
 
 function memory() {
   globalThis.gc();
@@ -69,12 +102,20 @@ function memory() {
   return heapUsed + external;
 }
 
+function cpu() {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
 const MEASUREMENTS = {
   memory,
   rss: () => process.memoryUsage.rss(),
-  cpu() {
-    const { user, system } = process.cpuUsage();
-    return (user + system) / 1000;
+  cpu,
+  'startup-cpu': () => startupCpuMs,
+  async 'read-cpu'() {
+    const usedMs = cpu();
+    for await (const { roomId } of rooms.list()) await rooms.read(roomId);
+    return cpu() - usedMs;
   },
   async list() {
     const startedAt = performance.now();
@@ -92,4 +133,6 @@ const MEASUREMENTS = {
 
 process.on('disconnect', () => process.exit());
 process.on('message', async (type) => process.send(await MEASUREMENTS[type]()));
-process.send({ port: await SERVERS[CONTENDER]() });
+const boundPort = await SERVERS[CONTENDER]();
+const startupCpuMs = cpu();
+process.send({ port: boundPort });

@@ -1,12 +1,13 @@
 // All the pages of one server, in rooms of three. It reports once they are open, and answers each
-// message with a measurement.
+// message with a measurement. With CARDS, each room is a board that has had EDITS edits.
 import { randomUUID } from 'node:crypto';
 import { WebSocket } from 'ws';
+import { fillBoard } from '../boards/cards.mjs';
 import { visitDocument, visitRoom } from '../node-room/clients.mjs';
 import { Activity } from './activity.mjs';
 
-const { CONTENDER, PORT, PAGES } = process.env;
-const visit = { doyen: visitRoom, hocuspocus: visitDocument }[CONTENDER];
+const { CONTENDER, PORT, PAGES, CARDS, EDITS } = process.env;
+const visit = CONTENDER === 'doyen' ? visitRoom : visitDocument;
 const activity = new Activity();
 const pages = [];
 
@@ -43,5 +44,6 @@ for (let first = 0; first < Number(PAGES); first += 3) {
   const room = randomUUID();
   const [client] = await Promise.all([0, 1, 2].map((offset) => openPage(room, first + offset)));
   await client.act();
+  if (CARDS) await fillBoard(client, { cards: Number(CARDS), edits: Number(EDITS) });
 }
 process.send({});

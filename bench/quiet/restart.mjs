@@ -13,6 +13,7 @@ export const RESTART_COLUMNS = [
   's until listening',
   "server's CPU, s",
   "pages' CPU, s",
+  "server's CPU per page, ms",
 ];
 
 /** Starts a server, and another process with `size` pages that are connected to it. */
@@ -41,6 +42,7 @@ export async function measureRestart(setup) {
   } while (!pages.every(isBack) && Date.now() < stoppedAt + RESTART_LIMIT_MS);
   const times = pages.map((page) => (isBack(page) ? page.connectedAt - stoppedAt : Infinity));
   const cpuMs = [await setup.server.ask('cpu'), (await clients.ask('cpu')) - usedMs];
+  const perPageMs = (cpuMs[0] - (await setup.server.ask('startup-cpu'))) / size;
   const toSeconds = (ms) => ms / 1000;
   return [
     size,
@@ -49,5 +51,6 @@ export async function measureRestart(setup) {
     pages.filter(({ provisionalAt }) => provisionalAt > stoppedAt).length,
     figure(times.map(toSeconds), RESTART_LIMIT_MS, 1),
     ...[downMs, ...cpuMs].map((ms) => spread([toSeconds(ms)], 1)),
+    spread([perPageMs], 1),
   ];
 }

@@ -20,6 +20,7 @@ const PAGES = [
   'idle',
   'idle-room',
   'quiet',
+  'board',
   'streams',
   'pglite',
 ];
@@ -27,9 +28,9 @@ const SCRIPTS = [...PAGES, 'shared-worker', 'resource-worker', 'pglite-worker'];
 /** PGlite fetches these files from beside its script. */
 const PGLITE_FILES = ['pglite.wasm', 'pglite.data', 'initdb.wasm'];
 
-/** Serves the pages and a y-websocket server on one port. */
-export async function openSite() {
-  const scripts = await buildScripts();
+/** Serves the pages and a y-websocket server on one port. Rooms run the code in `checkout`. */
+export async function openSite(checkout = root) {
+  const scripts = await buildScripts(checkout);
   const http = createServer(({ url }, response) => {
     const [page] = url.slice(1).split('?');
     if (PGLITE_FILES.includes(page)) return sendPgliteFile(page, response);
@@ -99,9 +100,12 @@ function sendPgliteFile(name, response) {
 }
 
 /** Bundles the built packages as an application would. */
-async function buildScripts() {
+async function buildScripts(checkout) {
   const { outputFiles } = await build({
     entryPoints: SCRIPTS.map((name) => path.join(root, `bench/tabs/page/${name}.mjs`)),
+    // esbuild resolves an alias in the working directory, instead of beside the importing file.
+    alias: { '@doyen/room': '@doyen/room' },
+    absWorkingDir: path.join(checkout, 'bench'),
     bundle: true,
     minify: true,
     write: false,
