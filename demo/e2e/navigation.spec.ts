@@ -70,7 +70,7 @@ test('poker tells a visitor what is wrong, even where storage is blocked', async
     });
   });
   await page.goto(`http://localhost:${demo.port}/poker.html#room=abc`);
-  await expect(page.getByRole('alert')).toContainText('only the Picture page has');
+  await expect(page.getByRole('alert')).toContainText('is for a private room');
   await page.getByRole('link', { name: 'Open the public room' }).click();
   await expect(page.getByRole('alert')).toContainText('WebRTC is turned off or missing');
 });

@@ -107,6 +107,6 @@ test('a malformed private link shows an error and joins no room', async ({ page,
 for (const name of ['editor', 'database']) {
   test(`the ${name} page rejects a private link`, async ({ page, demo }) => {
     const url = `http://localhost:${demo.port}/${name}.html#room=${createSecret()}`;
-    await expectRefusal(page, url, 'only the Picture page has');
+    await expectRefusal(page, url, 'is for a private room');
   });
 }

@@ -41,7 +41,7 @@ export function readAddress(url: URL): Address {
  */
 export function nameIn(url: URL): string {
   if (secretIn(url) !== null)
-    throw new Error('This link is for a private room, which only the Picture page has.');
+    throw new Error('This link is for a private room, which this page does not support.');
   const name = url.hash.replace(/^#/, '').replace(/[^\w.-]/g, '');
   return name.slice(0, 64) || 'demo';
 }

@@ -25,7 +25,7 @@ test('a private link’s secret never becomes part of a name', () => {
     secret: null,
     cluster: 'room-orders',
   });
-  expect(() => nameIn(new URL('http://a/#room=Se-cr_et'))).toThrow('only the Picture page');
+  expect(() => nameIn(new URL('http://a/#room=Se-cr_et'))).toThrow('is for a private room');
 });
 
 test.each(['room', 'room=', 'Room=abc', 'room%3Dabc', 'a=b&room=abc'])(

@@ -54,6 +54,14 @@ describe.each([{ signaling: 'ws://127.0.0.1:9/v1' }, { server: 'ws://127.0.0.1:9
       await waitFor(() => expect(room.node.state).toBe('left'));
     });
 
+    test('a component that stays mounted keeps the room, whatever secret others pass', async () => {
+      const mount = (secret: string) =>
+        renderHook(() => useRoom('counter', (options) => join({ ...options, secret }))).result;
+      const [header, board] = [mount(createSecret()), mount(createSecret())];
+      await waitFor(() => expect(board.current).not.toBeNull());
+      expect(board.current?.room).toBe(header.current?.room);
+    });
+
     test('D26: runs a final call only if the room has a server', async () => {
       const room = await join();
       const outcome = await room.actions.add(undefined, { final: true }).catch(({ name }) => name);

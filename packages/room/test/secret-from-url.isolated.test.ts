@@ -1,5 +1,6 @@
 import { JSDOM } from 'jsdom';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { readSnippet } from '../../../test-support/snippet.mjs';
 import { createSecret } from '../src/index.ts';
 
 let secretFromUrl: () => string;
@@ -7,8 +8,10 @@ let loads = 0;
 
 // The module remembers its page's secret, so each test needs an instance of its own.
 beforeEach(async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   const source = new URL(`../src/secret-from-url.ts?load=${++loads}`, import.meta.url);
   ({ secretFromUrl } = await import(source.href));
+  return () => vi.useRealTimers();
 });
 
 /** Lets the checks that a navigation has scheduled run, and those that they schedule in turn. */
@@ -18,6 +21,7 @@ async function settle() {
 
 function navigate(url: string) {
   history.pushState(null, '', url);
+  vi.advanceTimersByTime(1000);
   return settle();
 }
 
@@ -33,62 +37,62 @@ function visit(url: string) {
   };
   vi.stubGlobal('location', new Proxy({}, handler));
   vi.stubGlobal('history', window.history);
+  vi.stubGlobal('sessionStorage', window.sessionStorage);
   vi.stubGlobal('addEventListener', window.addEventListener.bind(window));
 }
 
-test('creates one secret, and keeps the path, the query and history.state', () => {
-  visit('https://app.example/new?lang=en');
-  history.replaceState({ index: 3 }, '');
-  const secret = secretFromUrl();
-  expect(secretFromUrl()).toBe(secret);
-  expect(history.state).toEqual({ index: 3 });
-  location.hash = 'faq';
-  expect(secretFromUrl()).toBe(secret);
-  expect(location.href).toBe(`https://app.example/new?lang=en#${secret}`);
+const SECRET = createSecret();
+
+test('R40: reads an invitation, and keeps the parameters beside it', () => {
+  visit(`https://app.example/#view=2&room=${SECRET}&card=7`);
+  expect(secretFromUrl()).toBe(SECRET);
+  expect(location.hash).toBe(`#view=2&room=${SECRET}&card=7`);
 });
 
-test('reads an invitation, and leaves the anchors of other routes alone', async () => {
-  const secret = createSecret();
-  visit(`https://app.example/invited#${secret}`);
-  expect(secretFromUrl()).toBe(secret);
-  history.pushState(null, '', '/help');
-  location.hash = 'faq';
-  await new Promise((resolve) => addEventListener('hashchange', resolve));
-  expect(location.hash).toBe('#faq');
-});
+test.each([
+  ['truncated', SECRET.slice(0, 3)],
+  ['altered', `${SECRET}.`],
+])('R40: says that a link was %s, and reloads only for a new one', async (damage, value) => {
+  visit(`https://app.example/#room=${value}`);
+  expect(secretFromUrl).toThrow(RangeError);
+  expect(secretFromUrl).toThrow(`the link was ${damage}`);
+  await navigate(location.href);
+  expect(location.hash).toBe(`#room=${value}`);
+  expect(location.reload).not.toHaveBeenCalled();
 
-test('restores the link after a long anchor, and after a router has changed the query', () => {
-  const navigation = new EventTarget();
-  vi.stubGlobal('navigation', navigation);
-  visit('https://app.example/filters');
-  const secret = secretFromUrl();
-  for (const url of ['#how-do-i-invite-other-people-to-this-shared-board', '?page=2']) {
-    history.replaceState(null, '', `/filters${url}`);
-    navigation.dispatchEvent(new Event('navigatesuccess'));
-    expect(location.hash).toBe(`#${secret}`);
-  }
-});
-
-test.each([43, 35])('reloads for %i pasted characters of an invitation, on any route', (length) => {
-  const [page, reload] = [new EventTarget(), vi.fn()];
-  visit(`https://app.example/pasted${length}`);
-  vi.stubGlobal('addEventListener', page.addEventListener.bind(page));
-  secretFromUrl();
-  const hash = `#${'aB3-'.repeat(11).slice(0, length)}`;
-  vi.stubGlobal('location', { pathname: '/other', hash, reload });
-  page.dispatchEvent(new Event('hashchange'));
-  expect(reload).toHaveBeenCalledOnce();
-});
-
-test.each(['/room', '/other'])('R40: reloads for a router’s invitation to %s', async (path) => {
-  visit('https://app.example/room');
-  secretFromUrl();
-  await navigate('/help');
-  await navigate(`${path}#${createSecret()}`);
+  location.hash = `room=${SECRET}`;
+  await settle();
   expect(location.reload).toHaveBeenCalledOnce();
 });
 
-test('R40: reloads when another route creates a secret, since the first room may be open', () => {
+test.each(['', '#room=', '#pricing', '#access_token=a&refresh_token=b'])(
+  'R40a: replaces the fragment "%s", and keeps the path, the query and the state',
+  (hash) => {
+    visit(`https://app.example/new?lang=en${hash}`);
+    history.replaceState({ current: 'step' }, '');
+    const secret = secretFromUrl();
+    expect(location.href).toBe(`https://app.example/new?lang=en#room=${secret}`);
+    expect(history.state).toEqual({ current: 'step' });
+
+    location.hash = 'faq';
+    expect(secretFromUrl()).toBe(secret);
+  },
+);
+
+test.each(['#/', '#!/boards'])('R40b: never overwrites the hash route %s', async (hash) => {
+  visit(`https://app.example/${hash}`);
+  expect(secretFromUrl).toThrow(TypeError);
+  expect(secretFromUrl).toThrow('RoomRoute');
+  expect(location.hash).toBe(hash);
+
+  // The router can also start after the room.
+  await navigate('/');
+  secretFromUrl();
+  await navigate(`/${hash}`);
+  expect(location.hash).toBe(hash);
+});
+
+test('R40c: reloads when another route creates a secret, since the first room may be open', () => {
   visit('https://app.example/room');
   const first = secretFromUrl();
   history.pushState(null, '', '/other');
@@ -96,64 +100,77 @@ test('R40: reloads when another route creates a secret, since the first room may
   expect(location.reload).toHaveBeenCalledOnce();
 });
 
-test('R40: does not repeat a reload that a router intercepts, or that hashchange starts', () => {
-  const navigation = new EventTarget();
-  vi.stubGlobal('navigation', navigation);
+test.each([
+  ['/room', 43],
+  ['/other', 43],
+  ['/other', 10],
+])('R40c: reloads once for an invitation to %s with %i characters', async (path, length) => {
   visit('https://app.example/room');
   secretFromUrl();
-  history.pushState(null, '', `/room#${createSecret()}`);
-  for (const details of [{}, { navigationType: 'reload' }, { hashChange: true }]) {
-    navigation.dispatchEvent(Object.assign(new Event('navigate'), details));
-    navigation.dispatchEvent(new Event('navigatesuccess'));
-  }
+  await navigate('/help');
+  await navigate(`${path}#room=${SECRET.slice(0, length)}`);
   expect(location.reload).toHaveBeenCalledOnce();
 });
 
-test('R40a: keeps the link on each of the room’s routes, without reloading', async () => {
+test('R40d: keeps the link on each of the room’s routes, and on no others', async () => {
   visit('https://app.example/room');
-  const secret = secretFromUrl();
-  await navigate(`/callback#access_token=${createSecret()}`);
-  for (const url of [`/settings#${secret}`, '/settings?tab=2', '/room']) {
+  const link = `#room=${secretFromUrl()}`;
+  const anchors = ['/room#How-To-Play-This-Game', `/room#${createSecret()}`];
+  for (const url of [...anchors, `/settings${link}`, '/settings?tab=2', '/room']) {
     await navigate(url);
-    expect(location.hash).toBe(`#${secret}`);
+    expect(location.hash).toBe(link);
   }
+
+  await navigate('/help#faq');
+  expect(location.hash).toBe('#faq');
   expect(location.reload).not.toHaveBeenCalled();
 });
 
-test.each(['pricing', `${'aB3'.repeat(14)}!`])(
-  'R40a: a first visit to #%s throws, and reloads only for a new link',
-  async (fragment) => {
-    visit(`https://app.example/room#${fragment}`);
-    expect(secretFromUrl).toThrow(RangeError);
-    await navigate(location.href);
-    expect(location.hash).toBe(`#${fragment}`);
-    expect(location.reload).not.toHaveBeenCalled();
+test.each([
+  { name: 'the Navigation API', currentEntry: {}, polls: 0 },
+  { name: 'an element with the id "navigation"', currentEntry: undefined, polls: 1 },
+])('R40e: follows a router without wrapping history, given $name', async (given) => {
+  const navigation = Object.assign(new EventTarget(), { currentEntry: given.currentEntry });
+  vi.stubGlobal('navigation', navigation);
+  visit(`https://app.example/#room=${SECRET}`);
+  const { pushState, replaceState } = history;
+  secretFromUrl();
+  secretFromUrl();
+  expect([history.pushState, history.replaceState]).toEqual([pushState, replaceState]);
+  expect(vi.getTimerCount()).toBe(given.polls);
 
-    await navigate(`/room#${createSecret()}`);
-    expect(location.reload).toHaveBeenCalledOnce();
-  },
-);
+  await navigate('/?page=2');
+  navigation.dispatchEvent(new Event('currententrychange'));
+  await settle();
+  expect(location.hash).toBe(`#room=${SECRET}`);
+});
 
-test.each([new EventTarget(), undefined])(
-  'R40a: Back finds the link, although the router rewrote it as it left (%#)',
-  async (navigation) => {
-    vi.stubGlobal('navigation', navigation);
-    visit('https://app.example/room');
-    const secret = secretFromUrl();
-    history.replaceState({ scroll: 0 }, '', '/room');
-    await navigate('/help');
+test('R40e: the poll keeps no process alive, and ends with a test’s page', () => {
+  const start = vi.spyOn(globalThis, 'setInterval');
+  visit('https://app.example/');
+  secretFromUrl();
+  const timer = start.mock.results[0]?.value;
+  start.mockRestore();
+  expect(timer.hasRef()).toBe(false);
 
-    history.back();
-    const hash = new Promise((resolve) =>
-      addEventListener('popstate', () => resolve(location.hash)),
-    );
-    expect(await hash).toBe(`#${secret}`);
-  },
-);
+  vi.unstubAllGlobals();
+  vi.advanceTimersByTime(1000);
+  expect(vi.getTimerCount()).toBe(0);
+});
 
-test('says that a link was truncated', () => {
-  visit(`https://app.example/truncated#${createSecret().slice(0, 20)}`);
-  expect(secretFromUrl).toThrow('the link was truncated');
+test.each([
+  { name: 'restores a saved invitation', newer: undefined },
+  { name: 'prefers a newer invitation', newer: createSecret() },
+])('the guide’s secretAfterLogin() $name', ({ newer }) => {
+  const guide = (marker: string) => readSnippet('docs/guide/rooms.md', marker);
+  visit(`https://app.example/login#room=${SECRET}`);
+  new Function(guide("setItem('invitation'"))();
+  history.pushState(null, '', newer ? `/#room=${newer}` : '/#_=_');
+
+  const code = `${guide('function secretAfterLogin')} return secretAfterLogin();`;
+  const read = () => new Function('secretFromUrl', code)(secretFromUrl);
+  expect([read(), read()]).toEqual([newer ?? SECRET, newer ?? SECRET]);
+  expect(sessionStorage).toHaveLength(0);
 });
 
 test('says that it needs a page', () => {

@@ -24,7 +24,14 @@ export async function buildApp(
 
     const packages = fileURLToPath(new URL('../../../../../docs/node_modules', import.meta.url));
     return await bundleApp(pathToFileURL(path.join(folder, 'main.tsx')), {
-      esbuild: { nodePaths: [packages], splitting: true, minify: true, jsx: 'automatic' },
+      esbuild: {
+        nodePaths: [packages],
+        splitting: true,
+        minify: true,
+        jsx: 'automatic',
+        // StrictMode does nothing in a production build.
+        define: { 'process.env.NODE_ENV': '"development"' },
+      },
       html: () => `<!doctype html>${html}<script type="module" src="/main.js"></script>`,
     });
   } finally {
