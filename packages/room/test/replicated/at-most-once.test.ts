@@ -163,6 +163,12 @@ describe('replays without an effect that are dated ahead', () => {
     expect(step(later, { replay }).value).toEqual(['seat', 'milk']);
   });
 
+  test("R8a: one does not bring its caller's later call back", () => {
+    const later = { id: 2, name: 'add', input: 'milk', from: ANN, time: forkB.time };
+    const replay = [{ ...purchase, error: 'Taken' }, later];
+    expect(step(forgetAnn(step(forkB, { replay })), { replay }).value).toEqual(ONCE);
+  });
+
   test('R8a: one that has failed does not succeed later', () => {
     const replay = [purchase];
     const freed = { ...flood(step(soldOut, { replay })), value: [] };

@@ -93,11 +93,11 @@ export function releaseOutcomes<Table extends CallerTable>(
 }
 
 /**
- * Whether a record stays until its time has come, because it has a failed replay that is dated
- * ahead. Any visitor can cause one, and forgetting it would move the horizon into the future (R8a).
+ * Whether a replay has dated a record ahead. It stays until its time has come if there is room,
+ * because forgetting it would move the horizon into the future (R8a).
  */
-export function isPinned({ undoneId, time }: CallerRecord, now: number): boolean {
-  return undoneId !== undefined && time > roundRecordTime(now);
+export function isPinned({ time }: CallerRecord, now: number): boolean {
+  return time > roundRecordTime(now);
 }
 
 /**

@@ -19,7 +19,7 @@ export function callerRecordOf(
   reply: Execution['outcome'] | undefined,
 ): CallerRecord {
   const { id, from } = call;
-  const { snapshot } = execution;
+  const { snapshot, outcome } = execution;
   const outcomes = old?.outcomes ?? [];
   const record: Writable<CallerRecord> = {
     ...old,
@@ -37,7 +37,7 @@ export function callerRecordOf(
     record.undoneId = previousId;
     record.skippedId = previousId;
   }
-  if (isUndone(execution, call)) record.undoneId = id;
+  if ('error' in outcome && call.error === undefined) record.undoneId = id;
   return record;
 }
 
@@ -66,25 +66,17 @@ export function logEntryOf({ call, isReplay, execution, old }: FinishedCall): Lo
  */
 function recordTimeOf(execution: Execution, call: LoggedCall): number {
   const now = execution.snapshot.time;
-  const isAhead = call.time > now && mayBeDatedAhead(execution, call);
+  const isAhead = call.time > now && mayBeDatedAhead(execution);
   return roundRecordTime(isAhead ? Math.min(call.time, now + MAX_FORK_SKEW_MS) : now);
 }
 
 /**
- * A visitor who may change nothing must not be able to move the horizon ahead (R8a). A replay that
- * has just failed still needs its time, or a second one could succeed after the user was told of
- * the rollback. Its record is therefore pinned, and the limit leaves room for other callers.
+ * Any visitor can send replays without an effect. If these could fill the table with pinned
+ * records, some would be forgotten early, and move the horizon ahead after all (R8a).
  */
-function mayBeDatedAhead(execution: Execution, call: LoggedCall): boolean {
-  if (!isUndone(execution, call)) return execution.hasChanged?.() === true;
-
-  const { callers, time } = execution.snapshot;
-  return callers.filter((record) => isPinned(record, time)).length < MAX_PINNED_RECORDS;
-}
-
-/** Whether a replay has failed, although the call's first run succeeded. */
-function isUndone({ outcome }: Execution, call: LoggedCall): boolean {
-  return 'error' in outcome && call.error === undefined;
+function mayBeDatedAhead({ snapshot, hasChanged }: Execution): boolean {
+  const pinned = snapshot.callers.filter((record) => isPinned(record, snapshot.time));
+  return pinned.length < MAX_PINNED_RECORDS || hasChanged?.() === true;
 }
 
 const MAX_FORK_SKEW_MS = 86_400_000;
