@@ -139,19 +139,19 @@ describe('replays without an effect that are dated ahead', () => {
   const soldOut = { ...forkB, value: ['seat'] };
   const purchase = { id: 1, name: 'buy', from: ANN, time: forkB.time + 23 * HOUR_MS };
 
-  /** Invents enough callers for the table to forget the first ones. */
+  /** Replays for more callers than have records, and adds others until the last is forgotten. */
   function flood(start: Snapshot, fields: Partial<LoggedCall> = {}): Snapshot {
     let snapshot = start;
-    for (let batch = 0; batch < 100 && snapshot.horizon === 0; batch += 1) {
+    for (let batch = 0; batch < 5; batch += 1) {
       const replay = Array.from({ length: 100 }, (_, at) => {
         return { ...purchase, ...fields, from: { ...ANN, instance: `viewer ${batch}/${at}` } };
       });
-      // The log would fill up, and plays no part here.
-      snapshot = { ...step(snapshot, { replay }), log: start.log };
+      snapshot = step(snapshot, { replay });
     }
 
-    expect(snapshot.horizon).toBeGreaterThan(0);
-    return snapshot;
+    const hasLast = (table: Snapshot) => findCaller(table, 'viewer 4/99') !== undefined;
+    expect(hasLast(snapshot)).toBe(true);
+    return addCallersWhile(snapshot, (table) => hasLast(table) && table.index < 20_000, start.time);
   }
 
   test.each([
@@ -291,7 +291,11 @@ function forgetAnn(snapshot: Snapshot): Snapshot {
   return addCallersWhile(snapshot, (table) => findCaller(table, ANN.instance) !== undefined);
 }
 
-function addCallersWhile(start: Snapshot, condition: (snapshot: Snapshot) => boolean): Snapshot {
+function addCallersWhile(
+  start: Snapshot,
+  condition: (snapshot: Snapshot) => boolean,
+  now?: number,
+): Snapshot {
   let snapshot = releaseOutcomes(start, () => Infinity);
   let { index } = snapshot;
   while (condition(snapshot)) {
@@ -299,7 +303,7 @@ function addCallersWhile(start: Snapshot, condition: (snapshot: Snapshot) => boo
       index += 1;
       return { instance: `page ${index}`, id: 1, index, time: start.time, outcomes: [] };
     });
-    snapshot = trimCallers({ ...snapshot, index, callers: [...snapshot.callers, ...added] });
+    snapshot = trimCallers({ ...snapshot, index, callers: [...snapshot.callers, ...added] }, now);
   }
   return snapshot;
 }

@@ -118,7 +118,7 @@ export function trimCallers<Table extends CallerTable>(table: Table, now = Infin
   return result;
 }
 
-/** A retired caller loses its outcomes, so those that wait for none go first, and pinned ones last. */
+/** A retired caller loses its outcomes, so those that wait for none go first. */
 function retireGroup<Table extends CallerTable>(table: Table, now: number): Table {
   const rankOf = (record: CallerRecord) =>
     isPinned(record, now) ? 2 : Number(hasOutcomes(record));
