@@ -10,7 +10,7 @@ const ROOT = new URL('../', import.meta.url);
  */
 export function readSnippet(file, marker) {
   const blocks = readFileSync(new URL(file, ROOT), 'utf8').matchAll(
-    /^```(?:js|tsx?|nginx)\n(.*?)^```/gms,
+    /^```(?:js|tsx?|html|nginx)\n(.*?)^```/gms,
   );
   const snippet = [...blocks].map(([, code]) => code).find((code) => code?.includes(marker));
   if (snippet === undefined) throw new Error(`No code block in ${file} contains ${marker}`);

@@ -9,7 +9,7 @@ const base = path.posix.join('/', process.env['DOCS_BASE'] ?? '', '/');
 
 export default defineConfig({
   title: 'Doyen',
-  description: 'Leader election for browser tabs, workers and devices.',
+  description: 'Leader election for browser tabs, devices and edge workers.',
   base,
   head: [['link', { rel: 'icon', type: 'image/svg+xml', href: `${base}logo.svg` }]],
   cacheDir: '.cache/vite',

@@ -37,6 +37,14 @@ test('no sample calls alert(), which blocks a leader until it is replaced', () =
   expect(samples.filter((file) => use.test(read(file)))).toEqual([]);
 });
 
+test("the home page prints the README's examples, which other tests run", () => {
+  const examplesOf = (file: string) => read(file).match(/^```ts\n.*?^```/gms) ?? [];
+  const examples = examplesOf('docs/index.md');
+
+  expect(examples).toHaveLength(3);
+  expect(examplesOf('README.md')).toEqual(expect.arrayContaining(examples));
+});
+
 function proseOf(file: string): string {
   return read(file).replace(/```[\s\S]*?```/g, '');
 }

@@ -14,9 +14,6 @@ export interface Recipe extends Pick<App, 'createBackend'> {
   readonly listen: string;
 }
 
-const [README_MODULE, README_LISTENER] = readSnippet('README.md', "sharedFeed('orders'").split(
-  /(?=async function load)/,
-);
 const SHOW_ORDERS = `
   const setOrders = (list) => show(list.map(({ item }) => item));
   const addOrder = ({ item }) => add(item);`;
@@ -44,17 +41,7 @@ export const FINITE_SSE: Recipe = { ...SSE, listen: FROM_START, createBackend: s
 export const TRPC = fromExample('trpc', trpc);
 
 /** The recipes that load a snapshot, and then follow a log that never finishes. */
-export const ENDLESS_RECIPES: readonly Recipe[] = [
-  {
-    name: "the README's orders",
-    module: `${README_MODULE} const resource = orders;`,
-    listen: SHOW_ORDERS + README_LISTENER,
-    createBackend: serveOrders,
-  },
-  ORDERS,
-  SSE,
-  TRPC,
-];
+export const ENDLESS_RECIPES: readonly Recipe[] = [ORDERS, SSE, TRPC];
 
 /** Replaces a recipe's listener with one of the guide's components, in StrictMode. */
 export function inReact(recipe: Recipe, component: string, props: string): Recipe {

@@ -41,7 +41,8 @@ const SNIPPET_SCOPE = `
   globalThis.gaps = 0;
   const refetch = () => gaps++;
   const item = document.querySelector('li');
-  const render = (value) => (item.textContent = [value].flat().at(-1));`;
+  const render = (value) => (item.textContent = [value].flat().at(-1));
+  const console = { ...globalThis.console, log: render, warn: refetch };`;
 const MOUNT_PRICE = `
   import { createRoot } from 'react-dom/client';
   createRoot(item).render(<Price />);`;
@@ -50,8 +51,7 @@ const brokers = new WeakMap<ChatRoom, { broker: ReturnType<typeof startBroker>; 
 
 /** Every example in the repository that shares a connection to a server. */
 export const SOCKET_EXAMPLES: readonly SocketExample[] = [
-  snippet('README.md', 'feed'),
-  { ...snippet('docs/index.md', 'price'), isVariant: true },
+  snippet('README.md', 'chat'),
   { ...snippet('packages/react/README.md', 'price', MOUNT_PRICE), isVariant: true },
   { ...snippet('docs/guide/websocket.md', "chat('ada')"), isVariant: true },
   {

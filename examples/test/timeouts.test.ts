@@ -36,14 +36,22 @@ it.concurrent('a token refresh that hangs does not block a later tab', async (te
     await test.expect.poll(() => page.textContent('#answer'), PATIENTLY).toContain('Hello');
 });
 
-it.concurrent("a request that hangs does not stop the React guide's job", async (test) => {
-  const job = readSnippet('docs/guide/frameworks.md', 'function KeepAlive');
+const REACT_JOB = readSnippet('docs/guide/frameworks.md', 'function KeepAlive');
+const JOBS = [
+  { name: "the README's job", script: readSnippet('README.md', 'leadership.lead(') },
+  {
+    name: "the React guide's job",
+    script: `${REACT_JOB.replace('/keep-alive', '/api/keep-alive')}
+      import { createRoot } from 'react-dom/client';
+      createRoot(document.querySelector('main')).render(<KeepAlive />);`,
+  },
+];
+
+it.concurrent.for(JOBS)('a request that hangs does not stop $name', async ({ script }, test) => {
   let requests = 0;
   const server = await Deployment.open({
     html: '<main></main>',
-    script: `${job.replace('/keep-alive', '/api/keep-alive')}
-      import { createRoot } from 'react-dom/client';
-      createRoot(document.querySelector('main')).render(<KeepAlive />);`,
+    script,
     createBackend: () => ({
       handle(_request, response) {
         requests += 1;

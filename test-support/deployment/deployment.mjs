@@ -111,17 +111,19 @@ export class Deployment {
 async function bundleScripts() {
   const readme = (marker) => readSnippet('README.md', marker);
   const job = readme('leadership.lead(');
-  const deviceJob = readme('transport: webrtc(') + job.slice(job.indexOf('joining.then('));
+  const deviceJob = readme('webrtc(') + job.slice(job.indexOf('leadership.lead('));
   return {
     '/page.js': readFileSync(new URL('page.mjs', import.meta.url), 'utf8'),
     '/room.js': await bundle(readme('joinRoom('), 'room'),
-    '/job.js': await bundle(deviceJob, 'joining'),
+    '/job.js': await bundle(deviceJob, 'leadership'),
   };
 }
 
 /** Bundles a snippet, and exposes one of its variables as a global. */
 async function bundle(snippet, name) {
-  const contents = `Object.defineProperty(globalThis, '${name}', { get: () => ${name} });\n${snippet}`;
+  const contents = `Object.defineProperty(globalThis, '${name}', { get: () => ${name} });
+    const { console, fetch } = stubs;
+    ${snippet}`;
   const stdin = { contents, loader: 'ts', resolveDir: pathOf('packages/room') };
   const { outputFiles } = await build({ stdin, bundle: true, write: false, format: 'esm' });
   return outputFiles[0].text;

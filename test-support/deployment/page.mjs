@@ -1,4 +1,4 @@
-// What the README's snippets expect of their page, and a user who keeps buying seats.
+// Records what the README's snippets do, and plays a user who keeps buying seats.
 const PURCHASE_INTERVAL_MS = 250;
 
 const purchases = [];
@@ -13,24 +13,23 @@ async function buy() {
 Object.assign(globalThis, {
   statuses: new Set(),
   notices: [],
-  button: {},
-  hint: {},
-  output: {
-    set value(notice) {
-      globalThis.notices.push(notice);
+  hasCheckedMail: false,
+  /** The snippets use these in place of the globals, which Doyen itself keeps. */
+  stubs: {
+    console: {
+      log: () => globalThis.statuses.add(globalThis.room?.status),
+      warn: (notice) => globalThis.notices.push(notice),
+      error: ({ message }) => message,
+    },
+    async fetch() {
+      globalThis.hasCheckedMail = true;
+      return Response.json([]);
     },
   },
-  hasCheckedMail: false,
-  render: () => globalThis.statuses.add(globalThis.room.status),
-  checkMail() {
-    globalThis.hasCheckedMail = true;
-  },
 
-  /** Returns the refusal that the README's handler shows, and takes it out of `notices`. */
+  /** Returns `'bought'`, or the message of the error that the README's handler logs. */
   async clickBuy() {
-    const refusal = await globalThis.button.onclick();
-    globalThis.notices = globalThis.notices.filter((notice) => notice !== refusal);
-    return refusal ?? 'bought';
+    return (await document.onclick()) ?? 'bought';
   },
   startBuying() {
     timer = setInterval(() => purchases.push(buy()), PURCHASE_INTERVAL_MS);

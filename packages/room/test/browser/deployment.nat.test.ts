@@ -115,9 +115,7 @@ describe.runIf(canCreateNamespaces)("the README's code and command", { timeout: 
 
       await unlock();
       await expectTogether(host, guest);
-      await expect
-        .poll(() => guest.evaluate('notices'), EVENTUALLY)
-        .toEqual(['A purchase has changed. Check your seats.']);
+      await expect.poll(() => guest.evaluate('notices'), EVENTUALLY).toEqual(['Check your seats']);
     });
   });
 

@@ -2,22 +2,16 @@
 // library.
 const app = { rendered: [] as unknown[], work: [] as unknown[] };
 
-async function checkMail(): Promise<void> {
-  if (app.work.length > 0) return void app.work.push('checked');
-  app.work.push('failed');
-  throw new Error('HTTP 503');
-}
+const record = (line: unknown) => app.work.push(line instanceof Error ? line.message : line);
 
-console.log = (line: unknown) => void app.work.push(line);
-Object.assign(globalThis, {
-  app,
-  checkMail,
-  button: document.createElement('button'),
-  hint: document.createElement('p'),
-  output: {
-    set value(notice: string) {
-      app.work.push(notice);
-    },
+/** The snippet uses these in place of the globals, which Doyen itself keeps. */
+const stubs = {
+  console: { log: (value: unknown) => app.rendered.push(value), warn: record, error: record },
+  async fetch(): Promise<Response> {
+    const isFirst = app.work.length === 0;
+    record(isFirst ? 'failed' : 'checked');
+    return isFirst ? new Response('Unavailable', { status: 503 }) : Response.json([]);
   },
-  render: (value: unknown) => app.rendered.push(value),
-});
+};
+
+Object.assign(globalThis, { app, stubs });

@@ -36,7 +36,8 @@ async function launch(): Promise<ChromiumFixture> {
   return browser;
 }
 
-const readme = (marker: string) => readSnippet('README.md', marker);
+const readme = (marker: string) =>
+  `const { console, fetch } = stubs;\n${readSnippet('README.md', marker)}`;
 const workOn = (page: Page) => page.evaluate<string[]>('app.work');
 
 const JOB = readme('leadership.lead(');
@@ -44,7 +45,7 @@ const PLACES = [
   { where: 'tabs', snippet: JOB, open: (browser: ChromiumFixture) => browser.open() },
   {
     where: 'devices',
-    snippet: readme('transport: webrtc(') + JOB.slice(JOB.indexOf('joining.then(')),
+    snippet: readme('webrtc(') + JOB.slice(JOB.indexOf('leadership.lead(')),
     open: (browser: ChromiumFixture) => browser.openDevice(),
   },
 ];
@@ -77,9 +78,7 @@ test.each(PLACES)(
 );
 
 /** Lets the test open each page after the previous one has found its leader. */
-const READY = `void joining
-  .then(({ leadership }) => leadership.waitForLeader())
-  .then(() => (app.hasLeader = true));`;
+const READY = 'void leadership.waitForLeader().then(() => (app.hasLeader = true));';
 
 /** Runs an entry module that imports `code`, and then sets `app.hasStarted`. */
 async function importFromApp(page: Page, code: string): Promise<void> {
@@ -106,32 +105,27 @@ test("the introduction's clock runs in one tab, and then in the next", async () 
   expect(browser.pageErrors).toEqual([]);
 });
 
-test("an app that imports the README's job starts even if joining fails, which is logged", async () => {
-  const page = await (await launch()).open();
-  await page.evaluate('void (console.error = (error) => app.work.push(error.message))');
-
-  await importFromApp(page, await bundle(JOB.replace("'mail'", "''")));
-  await page.waitForFunction('app.hasStarted');
-  await expect.poll(() => workOn(page), EVENTUALLY).toEqual([expect.stringContaining('cluster')]);
-});
-
-test("the README's room shows a placeholder, says why it waits, and then clears that", async () => {
+test("the guide's room shows a placeholder, says why it waits, and then clears that", async () => {
   const browser = await launch();
-  const content = await bundle(`${readme('joinRoom(')} app.room = room;`);
+  const guide = (marker: string) => readSnippet('docs/guide/rooms.md', marker);
+  const content = await bundle(`
+    document.body.innerHTML = ${JSON.stringify(guide('<!-- index.html'))};
+    app.placeholder = hint.textContent;
+    ${guide('// room.ts')}
+    ${guide('// main.ts').replace(/^import .*/m, '')}
+    app.room = room;`);
   const viewOf = (page: Page) =>
     expect.poll(() => page.evaluate('[hint.textContent, app.room?.status]'), EVENTUALLY);
   const host = await browser.openDevice();
   await host.addScriptTag({ content, type: 'module' });
   await viewOf(host).toEqual(['', 'connected']);
-  await host.evaluate('button.onclick()');
+  await host.evaluate("document.querySelector('button').onclick()");
 
   // A paused page keeps its socket open, so signaling still lists it.
   const guest = await browser.open(host.url(), 'guest');
   const session = await host.context().newCDPSession(host);
   await session.send('Debugger.enable');
   await session.send('Debugger.pause');
-  await guest.evaluate(`new MutationObserver(() => (app.placeholder ??= hint.textContent))
-    .observe(hint, { childList: true })`);
   await guest.addScriptTag({ content, type: 'module' });
   await viewOf(guest).toEqual(['Waiting for the others…', undefined]);
   expect(await guest.evaluate('app.placeholder')).toBe('Joining…');
@@ -148,11 +142,11 @@ test("the README's room shows a placeholder, says why it waits, and then clears 
 test("the README's room is private to its link, and keeps its seat through a close and a reload", async () => {
   const browser = await launch();
   const content = `${await bundle(readme('joinRoom('))}
-    const purchase = button.onclick();
+    const purchase = document.onclick();
     await null;
     app.immediate = app.rendered.at(-1);
     await purchase;
-    if (app.work.length === 0) console.log('bought');
+    if (app.work.length === 0) app.work.push('bought');
     app.room = room;`;
   const rendered = (device: Page) => device.evaluate('app.rendered.at(-1)');
   const host = await browser.openDevice();

@@ -27,7 +27,8 @@ const updates = new EventEmitter();
 const IMPORT = `import { shared } from '@doyen/core/shared';`;
 /** What the socket snippets assume. This `render()` collects the messages. */
 const LISTENING = `const button = document.body, refetch = () => render('gap');
-  const render = (message) => { rendered = [...(rendered ?? []), message]; };`;
+  const render = (message) => { rendered = [...(rendered ?? []), message]; };
+  const console = { ...globalThis.console, log: render, warn: refetch };`;
 const output = (tab: Page) => expect.poll(() => tab.evaluate(() => rendered), EVENTUALLY);
 
 beforeAll(async () => {
@@ -167,7 +168,7 @@ it('H2: two definitions of one name warn, in one module or in two', async () => 
   expect(warnings).toEqual(Array(2).fill(expect.stringContaining('shared("twice")')));
 });
 
-it("the README's feed keeps one socket for all tabs, across a failover", async () => {
+it("the README's chat keeps one socket for all tabs, across a failover", async () => {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
   onTestFinished(() => server.close());
   await once(server, 'listening');
@@ -177,8 +178,8 @@ it("the README's feed keeps one socket for all tabs, across a failover", async (
     socket.on('message', (text) => socket.send(String(text)));
   });
   const url = `ws://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const snippet = readSnippet('README.md', "shared('feed'");
-  await write('feed.ts', `const url = '${url}';\n${LISTENING}\n${snippet}`);
+  const snippet = readSnippet('README.md', "shared('chat'").replace('wss://example.com', url);
+  await write('feed.ts', `${LISTENING}\n${snippet}`);
   const leader = await open('feed.ts');
   await output(leader).toEqual(['greeting 1']);
   const followers = [await open('feed.ts'), await open('feed.ts')];

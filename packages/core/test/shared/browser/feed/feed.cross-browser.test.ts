@@ -1,4 +1,4 @@
-// Runs the README's sharedFeed() block in real tabs. Orders keep flowing throughout every test.
+// Runs the feed guide's first example in real tabs. Orders keep flowing throughout every test.
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { TestBrowser, TestTab } from '../../../../../../test-support/browsers/browser.ts';
@@ -18,10 +18,15 @@ const EVENTUALLY = { timeout: 30_000 };
 const NEW_ORDERS = 10;
 const ROLES = ['leader', 'follower'] as const;
 
-const snippet = readSnippet('README.md', "sharedFeed('orders'");
+const guide = (marker: string) => readSnippet('docs/guide/feed.md', marker);
+const definition = guide('// orders.ts').replace('`wss://example.com', 'url + `');
+const listener = guide('const stop = orders')
+  .replace(/^import .*/, '')
+  .replace(/onGap: (.*),/, 'onGap: recordGaps($1),');
 const contents = `import './page.ts';
-  ${snippet.replace('onGap: load', 'onGap: recordGaps(load)')}
-  globalThis.orders = orders;`;
+  ${definition}
+  ${listener}
+  globalThis.orders = orders(user.id);`;
 const resolveDir = fileURLToPath(new URL('.', import.meta.url));
 const app = await bundleApp(new URL('page.ts', import.meta.url), {
   // The package declares that it has no side effects, which would drop the import of page.ts.
@@ -41,7 +46,7 @@ let server: OrderServer;
 describe.runIf(process.platform === 'linux').each([
   { name: 'Chromium', launch: chromium.launch },
   { name: 'Firefox', launch: firefox.launch },
-])("the README's feed in $name", ({ name, launch }) => {
+])("the guide's feed in $name", ({ name, launch }) => {
   const isChromium = name === 'Chromium';
 
   beforeAll(async () => {

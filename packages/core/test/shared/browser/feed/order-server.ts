@@ -30,7 +30,7 @@ export class OrderServer {
     this.#http.on('connection', (socket) => this.#accept(socket));
     this.#feeds.on('connection', (feed, request) => this.#replay(feed, request));
     this.#http.on('request', (request, response) => {
-      if (request.url !== '/api/orders') {
+      if (request.url !== '/api/orders?user=ada') {
         app(request, response);
         return;
       }

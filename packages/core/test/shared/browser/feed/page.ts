@@ -1,4 +1,4 @@
-// Defines the names that the README's sharedFeed() block leaves to the app, and records their use.
+// Defines the names that the feed guide's example leaves to the app, and records their use.
 import type { FeedGap } from '@doyen/core/shared';
 
 const record = {
@@ -15,6 +15,7 @@ export type PageRecord = typeof record;
 
 Object.assign(globalThis, {
   record,
+  user: { id: 'ada' },
   url: location.origin.replace('http', 'ws'),
   setOrders: (orders: { id: number }[]) => record.lists.push(orders.map(({ id }) => id)),
   addOrder({ id }: { id: number }) {
