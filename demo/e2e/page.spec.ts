@@ -27,6 +27,11 @@ test('with one tab, “Crash the leader” interrupts a picture, even a finished
   await expect(tab.page.locator('#hint')).toContainText(`Epoch ${epoch} kept`);
   await expect.poll(() => tab.members()).not.toContain(before.leader);
   await expect.poll(() => tab.members()).toHaveLength(3);
+
+  const figures = tab.page.locator('#roster .body');
+  const countColors = () =>
+    figures.evaluateAll((all) => new Set(all.map((figure) => getComputedStyle(figure).fill)).size);
+  await expect.poll(countColors).toBe(3);
 });
 
 test('“Crash the leader” reaches a leader in another browser, which joins again', async ({

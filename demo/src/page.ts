@@ -1,7 +1,8 @@
 import type { Member } from '@doyen/core';
 import { mountDevtools } from '@doyen/core/devtools';
+import { type ColorOwners, colorOf } from './computation/member-colors.ts';
 import { type Progress, progressOf, type TileRecord } from './computation/progress.ts';
-import { colorOf, colorOfEpoch, nameOf } from './name.ts';
+import { colorOfEpoch, nameOf } from './name.ts';
 import { Peers } from './peers/peers.ts';
 import type { Tab } from './tab.ts';
 import type { ClusterView, MemberView } from './view/cluster-view.ts';
@@ -81,7 +82,8 @@ export class Page {
   }
 
   #refresh(): void {
-    drawTimeline(byId('strip'), this.#tab?.node.inspect().changes ?? []);
+    const tab = this.#tab;
+    if (tab) drawTimeline(byId('strip'), tab.node.inspect().changes, colorsOf(tab));
     this.#drawing.now();
   }
 
@@ -115,9 +117,9 @@ export class Page {
   #drawPicture(tab: Tab, progress: Progress): void {
     const checked = document.querySelector<HTMLInputElement>('input[name="tint"]:checked');
     const tint = (checked?.value ?? 'epoch') as Tint;
-    this.#canvas.outline(progress.tiles, tab.computation.inFlight, tint);
+    this.#canvas.outline(progress.tiles, tab.computation.inFlight, tint, colorsOf(tab));
     drawProgress(progress);
-    drawLegend(progress.tiles, tint);
+    drawLegend(progress.tiles, tint, colorsOf(tab));
   }
 
   async #crashLeader(): Promise<void> {
@@ -159,7 +161,11 @@ function clusterOf(tab: Tab, progress: Progress): ClusterView {
     rttMs: node.rtt(id),
     tiles: progress.tiles.filter(({ by }) => by === id).length,
   }));
-  return { self: node.id, leader, epoch: node.leadership.epoch, members };
+  return { self: node.id, leader, epoch: node.leadership.epoch, members, colors: colorsOf(tab) };
+}
+
+function colorsOf({ computation }: Tab): ColorOwners {
+  return computation.job.value.colors;
 }
 
 function shownLink(link: Member['link'], isCut: boolean, hasNeighbor: boolean): MemberView['link'] {
@@ -176,7 +182,7 @@ function drawState(situation: Situation): void {
   setText(byId('member-count'), String(cluster.members.length));
   setAttributes(document.body, { class: `${condition}${leads ? ' leads' : ''}` });
   document.title = `${leads ? '♛ ' : ''}${nameOf(cluster.self)} · epoch ${cluster.epoch} · Doyen`;
-  setAttributes(byId('icon'), { href: tabIcon(cluster.self, leads) });
+  setAttributes(byId('icon'), { href: tabIcon(colorOf(cluster.colors, cluster.self), leads) });
 }
 
 function drawProgress({ done, total, tiles, refusedStale }: Progress): void {
@@ -190,7 +196,7 @@ function drawProgress({ done, total, tiles, refusedStale }: Progress): void {
   setText(byId('refused'), String(refusedStale));
 }
 
-function drawLegend(tiles: readonly TileRecord[], tint: Tint): void {
+function drawLegend(tiles: readonly TileRecord[], tint: Tint, colors: ColorOwners): void {
   const counts = new Map<string, number>();
   for (const { by, epoch } of tiles) {
     const key = tint === 'epoch' ? String(epoch) : by;
@@ -202,7 +208,7 @@ function drawLegend(tiles: readonly TileRecord[], tint: Tint): void {
   );
   items.forEach((item, index) => {
     const key = keys[index]?.slice(tint.length + 1) ?? '';
-    const color = tint === 'epoch' ? colorOfEpoch(Number(key)) : colorOf(key);
+    const color = tint === 'epoch' ? colorOfEpoch(Number(key)) : colorOf(colors, key);
     const label = tint === 'epoch' ? `epoch ${key}` : nameOf(key);
     const [dot, text] = item.children;
     if (dot) setAttributes(dot, { style: `--color: ${color}` });

@@ -69,6 +69,40 @@ test.each([
   }
 });
 
+test('members agree on their colors, and keep them through a failover and a newcomer', async () => {
+  const { sim, run, leader, follower } = await startCluster();
+  const { colors } = follower.job.value;
+  expect([...colors].sort()).toEqual([...sim.ids].sort());
+
+  sim.crash(leader.id);
+  await run(6000);
+  sim.add('newcomer');
+  await run(100);
+  const newcomer = new Computation(sim.node('newcomer'), PICTURE);
+  await run(3000);
+
+  for (const { job } of [follower, newcomer]) {
+    expect(job.value.colors).toEqual([...colors, 'newcomer']);
+  }
+});
+
+test('a member that started alone gets its own color when the sides merge', async () => {
+  const { sim, run, leader } = await startCluster();
+  const others = [...sim.ids];
+  sim.add('loner');
+  sim.net.partition([others, ['loner']]);
+  await run(100);
+  const { job } = new Computation(sim.node('loner'), PICTURE);
+  await run(20_000);
+  expect(job.value.colors).toEqual(['loner']);
+
+  sim.net.heal();
+  await run(15_000);
+
+  expect([...job.value.colors].sort()).toEqual([...sim.ids].sort());
+  expect(leader.job.value.colors).toEqual(job.value.colors);
+});
+
 test('a crashed follower’s tile is reassigned before its lease expires', async () => {
   const { sim, run, leader, follower } = await startCluster();
   follower.isStuck = true;

@@ -2,6 +2,7 @@ import { DoyenError, type DoyenNode, type Term } from '@doyen/core';
 import { type CallContext, service } from '@doyen/core/service';
 import { encodePixels, type Picture } from '../rendering/picture.ts';
 import { type Assignment, type Job, openJob } from './job.ts';
+import { assignColors } from './member-colors.ts';
 import { progressOf } from './progress.ts';
 import { Scheduler } from './scheduler.ts';
 
@@ -78,9 +79,23 @@ export class Computation {
   async #lead({ epoch, signal }: Term) {
     // Once this resolves, `job.value` includes every tile that earlier leaders accepted.
     await this.job.actions.beginTerm(epoch, { signal });
+    void this.#keepMembersColored(signal);
+
     const scheduler = new Scheduler(this.#node, this.job, epoch);
     this.#scheduler = scheduler;
     return { claim: (_: undefined, call: CallContext) => scheduler.assign(call.from.id) };
+  }
+
+  /** Members need a color when they join, and again if a merge replaces the job's state. */
+  async #keepMembersColored(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      const members = this.#node.members.map(({ id }) => id);
+      const { colors } = this.job.value;
+      const hasNewOwner = assignColors(colors, members, []).some((id) => !colors.includes(id));
+      if (hasNewOwner) await this.job.actions.colorMembers(members).catch(ignoreOutage);
+
+      await nextChange(this.job, IDLE_MS);
+    }
   }
 
   /** Waits until the leader has a tile for this member. */

@@ -1,6 +1,7 @@
 import type { DoyenNode } from '@doyen/core';
 import { replicated } from '@doyen/room/replicated';
 import { decodePixels, isTile, type Picture, pictureKey, tileArea } from '../rendering/picture.ts';
+import { assignColors, type ColorOwners } from './member-colors.ts';
 
 /** Everything that must survive a failover. */
 export interface JobState {
@@ -12,6 +13,8 @@ export interface JobState {
   /** How many results were submitted for each tile, including rejected ones. */
   attempts: Record<number, number>;
   refusedStale: number;
+  /** Replicated, so that a member has the same color in every tab. */
+  colors: ColorOwners;
 }
 
 export interface Assignment {
@@ -37,15 +40,23 @@ export function openJob(node: DoyenNode, firstPicture: Picture) {
     tiles: {},
     attempts: {},
     refusedStale: 0,
+    colors: [],
   };
   return replicated(node, 'job', initial, {
     // A visitor comes to watch a picture being rendered, not to find yesterday's finished one.
     persist: false,
     // These merge by their own rules: the highest epoch and the first result of each tile win.
-    overwrite: ['beginTerm', 'submit', 'restart'],
+    overwrite: ['beginTerm', 'colorMembers', 'submit', 'restart'],
     actions: {
       beginTerm(job: JobState, epoch: number) {
         job.epoch = Math.max(job.epoch, epoch);
+      },
+
+      colorMembers(job: JobState, members: string[], call) {
+        // After a merge, this list lacks the other side's members, who could lose their colors.
+        if (call.isReplay) return;
+        const authors = Object.values(job.tiles).map(({ by }) => by);
+        job.colors = assignColors(job.colors, members, authors);
       },
 
       submit(job: JobState, { picture, tile, epoch, pixels }: Result, call) {

@@ -48,7 +48,7 @@ function report(call: Promise<void>): Promise<void> {
 function drawState({ status, error, isLeader }: SharedSnapshot<unknown>): void {
   document.body.classList.toggle('leads', isLeader);
   document.title = `${isLeader ? '♛ ' : ''}Doyen database`;
-  setAttributes(byId('icon'), { href: tabIcon('database', isLeader) });
+  setAttributes(byId('icon'), { href: tabIcon('#4f8dff', isLeader) });
   if (error) {
     showFailure('The database is unavailable.', error);
     return;

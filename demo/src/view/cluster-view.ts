@@ -1,9 +1,12 @@
+import type { ColorOwners } from '../computation/member-colors.ts';
+
 /** A snapshot of the cluster as this tab sees it. */
 export interface ClusterView {
   readonly self: string;
   readonly leader: string | null;
   readonly epoch: number;
   readonly members: readonly MemberView[];
+  readonly colors: ColorOwners;
 }
 
 export interface MemberView {

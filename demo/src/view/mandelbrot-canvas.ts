@@ -1,6 +1,7 @@
 import type { Job } from '../computation/job.ts';
+import { type ColorOwners, colorOf } from '../computation/member-colors.ts';
 import type { TileRecord } from '../computation/progress.ts';
-import { colorOf, colorOfEpoch } from '../name.ts';
+import { colorOfEpoch } from '../name.ts';
 import { colorize } from '../palette.ts';
 import { decodePixels, type Picture, pictureKey, tileArea } from '../rendering/picture.ts';
 
@@ -44,16 +45,21 @@ export class MandelbrotCanvas {
     this.#canvas.getContext('2d')?.putImageData(image, area.x, area.y);
   }
 
-  outline(tiles: readonly TileRecord[], inFlight: ReadonlyMap<number, string>, tint: Tint): void {
+  outline(
+    tiles: readonly TileRecord[],
+    inFlight: ReadonlyMap<number, string>,
+    tint: Tint,
+    colors: ColorOwners,
+  ): void {
     const context = this.#outlines.getContext('2d');
     if (!context || !this.#picture) return;
     context.clearRect(0, 0, this.#outlines.width, this.#outlines.height);
     if (tint !== 'none') {
       for (const { id, by, epoch } of tiles) {
-        this.#stroke(context, id, tint === 'member' ? colorOf(by) : colorOfEpoch(epoch));
+        this.#stroke(context, id, tint === 'member' ? colorOf(colors, by) : colorOfEpoch(epoch));
       }
     }
-    for (const [tile, member] of inFlight) this.#fill(context, tile, colorOf(member));
+    for (const [tile, member] of inFlight) this.#fill(context, tile, colorOf(colors, member));
   }
 
   #stroke(context: CanvasRenderingContext2D, tile: number, color: string): void {

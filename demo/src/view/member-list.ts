@@ -1,4 +1,5 @@
-import { colorOf, nameOf } from '../name.ts';
+import { colorOf } from '../computation/member-colors.ts';
+import { nameOf } from '../name.ts';
 import type { Peer } from '../peers/peer.ts';
 import type { Tab } from '../tab.ts';
 import { type ClusterView, describeLink, type MemberView } from './cluster-view.ts';
@@ -23,6 +24,7 @@ export function showMembers(
     const peer = peers.find((other) => other.id === id);
     // A tab that has stopped no longer learns who leads.
     const leads = tab.condition === 'running' ? member?.isLeader : peer?.isLeader;
+    setAttributes(row, { style: `--color: ${colorOf(view.colors, id)}` });
     showState(row, member, peer, leads ?? false);
     if (id === view.self) showControls(row, tabControls(tab), '');
     else showControls(row, [...peerControls(peer), linkControl(tab, id)], `: ${nameOf(id)}`);
@@ -61,7 +63,7 @@ function makeRow(id: string): HTMLLIElement {
   return html(
     'li',
     {},
-    html('span', { class: 'dot', style: `--color: ${colorOf(id)}` }),
+    html('span', { class: 'dot' }),
     html(
       'span',
       { class: 'who' },

@@ -1,4 +1,5 @@
-import { colorOf, initialsOf, nameOf } from '../name.ts';
+import { colorOf } from '../computation/member-colors.ts';
+import { initialsOf, nameOf } from '../name.ts';
 import { type ClusterView, formatMs, type MemberView } from './cluster-view.ts';
 import { keyed, setAttributes, setText, svg } from './element.ts';
 
@@ -39,7 +40,7 @@ export class RosterPicture {
     });
     const figures = keyed(this.#members, ids(view.members), makeFigure);
     view.members.forEach((member, index) => {
-      drawFigure(figures[index], member, places.get(member.id), view.members.length);
+      drawFigure(figures[index], member, places.get(member.id), view);
     });
     setAttributes(this.#root, { 'aria-label': describe(view) });
   }
@@ -91,7 +92,7 @@ function makeFigure(id: string): SVGGElement {
     'g',
     { class: 'figure' },
     svg('circle', { class: 'halo', r: 29 }),
-    svg('circle', { class: 'body', r: 22, style: `--color: ${colorOf(id)}` }),
+    svg('circle', { class: 'body', r: 22 }),
     svg('text', { class: 'initials', 'text-anchor': 'middle', dy: '0.36em' }, initialsOf(id)),
     svg('path', { class: 'crown', d: CROWN, transform: 'translate(0 -25)' }),
     svg('text', { class: 'name', 'text-anchor': 'middle', y: 42 }, nameOf(id)),
@@ -102,17 +103,19 @@ function drawFigure(
   figure: SVGGElement | undefined,
   member: MemberView,
   place: Place | undefined,
-  count: number,
+  { members, colors }: ClusterView,
 ): void {
   if (!figure || !place) return;
   const classes = ['figure'];
   if (member.isSelf) classes.push('self');
   if (member.isLeader) classes.push('leader');
   if (member.isSuspect) classes.push('suspect');
-  if (count > MAX_NAMES) classes.push('nameless');
+  if (members.length > MAX_NAMES) classes.push('nameless');
+
+  const position = `translate(${place.x.toFixed(1)}px, ${place.y.toFixed(1)}px)`;
   setAttributes(figure, {
     class: classes.join(' '),
-    style: `transform: translate(${place.x.toFixed(1)}px, ${place.y.toFixed(1)}px)`,
+    style: `transform: ${position}; --color: ${colorOf(colors, member.id)}`,
   });
 }
 
