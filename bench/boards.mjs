@@ -1,69 +1,21 @@
-// The CPU time of opening and editing a room that holds one wide record. The contenders take turns,
+// The CPU time of editing a room that holds one wide record. The contenders take turns,
 // and their first round is a warm-up. deploys.mjs restarts a server that has many such boards.
 //
 // DOYEN_BASELINE is the path of another built checkout, whose servers and pages appear as "before".
 import { randomUUID } from 'node:crypto';
 import { createSignalingServer } from '@doyen/signaling/node';
-import { startPostgres } from '../test-support/brokers/postgres.mjs';
-import { fillBoard } from './boards/cards.mjs';
-import { visitRoom } from './node-room/clients.mjs';
-import { startServer } from './node-room/process.mjs';
 import { checkoutsToCompare } from './stalls/checkout.mjs';
 import { row, spread, table } from './statistics.mjs';
 import { launchBrowser } from './tabs/browser.mjs';
 import { openSite } from './tabs/site.mjs';
 import { until } from './until.mjs';
 
-/** One more edit would make the server compact the saved board's journal. */
-const FULL = {
-  rounds: 5,
-  saved: { cards: 20_000, edits: 127 },
-  sizes: [200, 2000, 10_000],
-  moves: 20,
-};
-const SMOKE = { rounds: 1, saved: { cards: 10, edits: 1 }, sizes: [10], moves: 1 };
-
-/** Prints what a server spends on loading a used board, and a host on moving one card. */
-export async function run({ isSmoke }) {
-  const plan = isSmoke ? SMOKE : FULL;
-  await printOpening(plan);
-  console.log();
-  await printMoves(plan);
-}
-
-/** Every checkout loads the same journal from PostgreSQL, with `rooms.read()`. */
-async function printOpening({ saved, rounds }) {
-  const checkouts = checkoutsToCompare();
-  const postgres = await startPostgres();
-  const servers = [];
-  try {
-    const DATABASE_URL = await postgres.createDatabase();
-    await saveBoard(DATABASE_URL, saved);
-    for (const CHECKOUT of Object.values(checkouts)) {
-      servers.push(await startServer({ CHECKOUT, DATABASE_URL }));
-    }
-
-    const cells = await measureInTurns(servers, rounds, (server) => server.ask('read-cpu'));
-    table(["server's CPU, ms", ...Object.keys(checkouts)], []);
-    row([`opening ${spread([saved.cards])} cards after ${saved.edits} edits`, ...cells]);
-  } finally {
-    await Promise.all(servers.map((server) => server.end()));
-    await postgres.close();
-  }
-}
-
-async function saveBoard(DATABASE_URL, board) {
-  const server = await startServer({ DATABASE_URL });
-  const client = await visitRoom(server.port, 'board', 'author');
-  await fillBoard(client, board);
-
-  // The server goes first, so that it adds nothing to the journal when the page leaves.
-  await server.end();
-  await client.leave();
-}
+const FULL = { rounds: 5, sizes: [200, 2000, 10_000], moves: 20 };
+const SMOKE = { rounds: 1, sizes: [10], moves: 1 };
 
 /** Two devices in Chromium share a board. The first one hosts it, and moves the cards. */
-async function printMoves({ sizes, ...plan }) {
+export async function run({ isSmoke }) {
+  const { sizes, ...plan } = isSmoke ? SMOKE : FULL;
   const checkouts = checkoutsToCompare();
   const sites = await Promise.all(Object.values(checkouts).map((path) => openSite(path)));
   const origins = sites.map((site) => new URL(site.url('board')).origin);

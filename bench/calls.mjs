@@ -1,7 +1,6 @@
 // A call after a silence takes Doyen two round trips, because the caller probes the leader first.
 // After a crash, both libraries get the lock at about the same time, but Doyen's new leader
 // announces its term, services and state before it answers.
-import { setTimeout } from 'node:timers/promises';
 import { median, quantile, spread, table } from './statistics.mjs';
 import { launchBrowser } from './tabs/browser.mjs';
 import { versionOf } from './tabs/contenders.mjs';
@@ -25,7 +24,7 @@ const QUIET_MS = 100;
 /** Only a smoke run reuses its browser. */
 let sharedBrowser;
 
-/** Measures calls between tabs: latency, throughput, failover, idle traffic and memory. */
+/** Measures calls between tabs: latency, throughput and failover. */
 export async function run({ isSmoke }) {
   const count = isSmoke ? 200 : 5000;
   const runs = isSmoke ? 1 : 5;
@@ -49,8 +48,6 @@ export async function run({ isSmoke }) {
       ['', 'first answer'],
       [...crashes].map(([way, times]) => [WAYS[way], figure(times, LIMIT_MS)]),
     );
-    await printIdleTraffic({ site, isSmoke });
-    await printMemory({ site, count: isSmoke ? 128 : 100_000 });
   } finally {
     await sharedBrowser?.close();
     await site.close();
@@ -101,39 +98,6 @@ async function measure({ site, way, count }) {
 
 function measureRate(caller, count) {
   return caller.evaluate((...args) => globalThis.measureRate(...args), count, PARALLEL);
-}
-
-async function printIdleTraffic({ site, isSmoke }) {
-  const [tabs, windowMs] = isSmoke ? [2, 100] : [10, 10_000];
-  const rows = await withTabs({ site, way: 'doyen', tabs }, async (...opened) => {
-    const inEachTab = (...args) => Promise.all(opened.map((tab) => tab.evaluate(...args)));
-    const measured = [];
-    for (const states of [0, 10]) {
-      await inEachTab((count) => globalThis.defineStates(count), states);
-      await setTimeout(windowMs / 2);
-      const rates = await inEachTab((ms) => globalThis.measureMessageRate(ms), windowMs);
-      measured.push([states, rates.reduce((sum, rate) => sum + rate).toFixed(0)]);
-    }
-    return measured;
-  });
-  console.log(`\nBroadcastChannel messages posted by ${tabs} idle tabs with one service.\n`);
-  table(['states', 'messages per second'], rows);
-}
-
-async function printMemory({ site, count }) {
-  const step = count / 4;
-  const rows = await withTabs({ site, way: 'doyen', tabs: 2 }, async (leader, caller) => {
-    const measured = [];
-    for (let calls = 0; calls <= count; calls += step) {
-      // The first round is the warm-up.
-      await measureRate(caller, step);
-      const sizes = [await leader.heapBytes(), await caller.heapBytes()];
-      measured.push([spread([calls]), ...sizes.map((bytes) => spread([bytes / 1000]))]);
-    }
-    return measured;
-  });
-  console.log('\nJavaScript heap in kB after garbage collection.\n');
-  table(['calls since warm-up', 'leader', 'caller'], rows);
 }
 
 async function crash({ site, way }) {

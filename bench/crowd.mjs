@@ -13,7 +13,6 @@ import { chromium as chromiumProgram } from '../test-support/browsers/programs.m
 import { provide } from '../test-support/programs/program.mjs';
 import { createServers } from './connect/servers.mjs';
 import { startNostrRelay } from './crowd/nostr-relay.mjs';
-import { runSimulated } from './crowd/simulated.mjs';
 import { median, row, spread, table } from './statistics.mjs';
 import { figure } from './tabs/figure.mjs';
 
@@ -29,13 +28,11 @@ const LIMIT_MS = 30_000;
 
 /** Time until a whole crowd has acted, beside a bare WebRTC mesh, PeerJS and Trystero. */
 export async function run({ isSmoke }) {
-  await runSimulated({ isSmoke });
   await provide(chromiumProgram);
   const url = await startServers();
   const browser = await launchWithoutMdns();
   try {
     const pages = [];
-    console.log();
     table(['members', 'room', ...COLUMNS], []);
     for (const size of isSmoke ? [3] : [8, 16]) {
       while (pages.length < size) pages.push(await browser.newPage());

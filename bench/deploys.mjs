@@ -1,35 +1,30 @@
 // What a deploy of `createRoomServer()` costs its pages, on PostgreSQL and over real sockets. The
-// call's wait is measured as in node-room.mjs, and the restart as in quiet.mjs. Here, rooms can
-// also be used boards, and Hocuspocus saves its documents in PostgreSQL too.
+// restart is measured as in quiet.mjs. Here, rooms can also be used boards, and Hocuspocus saves
+// its documents in PostgreSQL too.
 //
 // DOYEN_BASELINE is the path of another built checkout, whose servers and pages appear as "before".
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startPostgres } from '../test-support/brokers/postgres.mjs';
-import { startProcess } from './node-room/process.mjs';
 import { close, measureRestart, open, RESTART_COLUMNS } from './quiet/restart.mjs';
 import { SETTLE_MS } from './quiet/times.mjs';
 import { checkoutsToCompare } from './stalls/checkout.mjs';
-import { row, spread, table } from './statistics.mjs';
+import { row, table } from './statistics.mjs';
 
 const FULL = {
-  deploys: 3,
-  outageMs: 8000,
   settleMs: SETTLE_MS,
   sizes: [150, 300, 600, 1500],
   boardSizes: [75, 150],
   board: { CARDS: 2000, EDITS: 64 },
 };
-const SMALL = { deploys: 1, sizes: [150, 300] };
+const SMALL = { sizes: [150, 300] };
 const SMOKE = {
-  deploys: 1,
-  outageMs: 0,
   settleMs: 0,
   sizes: [3],
   boardSizes: [3],
   board: { CARDS: 10, EDITS: 1 },
 };
 
-/** Prints what happens to one room, and then how soon many quiet pages are back. */
+/** Prints how soon many quiet pages are back. */
 export async function run({ isSmoke, isSmall }) {
   const plan = isSmoke ? SMOKE : { ...FULL, ...(isSmall && SMALL) };
   const postgres = await startPostgres();
@@ -45,7 +40,6 @@ export async function run({ isSmoke, isSmall }) {
   }
 
   async function printRestarts(title, sizes, content) {
-    console.log();
     table([title, 'server', ...RESTART_COLUMNS], []);
 
     for (const size of sizes) {
@@ -56,35 +50,11 @@ export async function run({ isSmoke, isSmall }) {
   }
 
   try {
-    await compareRooms(await createSites(), plan);
     await printRestarts('pages in small rooms', plan.sizes, {});
+    console.log();
     await printRestarts('pages on boards', plan.boardSizes, plan.board);
   } finally {
     await postgres.close();
-  }
-}
-
-async function compareRooms(sites, { deploys, outageMs }) {
-  const script = new URL('deploys/room.mjs', import.meta.url);
-  const start = ({ env }) => startProcess(script, { ...env, OUTAGE_MS: outageMs });
-  const rooms = await Promise.all(sites.map(start));
-  try {
-    table(['A room of three', ...sites.map(({ name }) => name)], []);
-
-    // The checkouts take turns, so that changes in the machine's load affect both.
-    const waits = rooms.map(() => []);
-    for (let count = 0; count < deploys; count += 1) {
-      for (const [index, room] of rooms.entries()) waits[index].push(await room.ask('wait'));
-    }
-    row(["a call's longest wait in an overlapping deploy, s", ...waits.map((s) => spread(s, 2))]);
-
-    const downloads = await Promise.all(rooms.map((room) => room.ask('download')));
-    row([
-      `idle pages' download after an outage of ${outageMs / 1000} s, in a room of 270 kB, kB`,
-      ...downloads.map((bytes) => spread([bytes / 1000])),
-    ]);
-  } finally {
-    await Promise.all(rooms.map((room) => room.end()));
   }
 }
 

@@ -48,27 +48,6 @@ export class Tabs {
     return tookMs;
   }
 
-  /** Like `failover()`, but `kill` ends all existing tabs and `count` tabs in `browser` survive. */
-  async failoverTo(browser, count, kill) {
-    this.#browser = browser;
-    this.#size += count;
-    const survivors = await Promise.all(Array.from({ length: count }, () => this.#page()));
-    this.#pages.push(...survivors);
-    const { leader, page } = await this.#leader();
-    if (survivors.includes(page))
-      throw new Error('A newly joined tab unexpectedly became the leader.');
-    this.#pages = survivors;
-    return this.#untilSucceeded(leader, kill);
-  }
-
-  /** Blocks the main thread of the leader. */
-  async stall(ms) {
-    const { page } = await this.#leader();
-    await page.evaluate((forMs) => {
-      for (const end = Date.now() + forMs; Date.now() < end; );
-    }, ms);
-  }
-
   async close() {
     await Promise.all(this.#pages.map((page) => page.context().close()));
     this.#pages = [];

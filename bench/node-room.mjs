@@ -89,7 +89,7 @@ async function measureRate(clients, durationMs) {
  * Unless a fault says so, the balancer has no health checks, and keeps sending sockets to the
  * former owner.
  */
-export const FAULTS = {
+const FAULTS = {
   'the owner is replaced in a deploy': ({ owner, unlist }) => unlist() && owner.end('SIGTERM'),
   'the owner is killed': ({ owner }) => owner.end(),
   'the owner freezes': ({ owner }) => owner.signal('SIGSTOP'),
@@ -106,7 +106,7 @@ export const FAULTS = {
 };
 
 /** Returns the longest time in which one of three clients had no call confirmed. */
-export async function measurePause(fault, postgres, env) {
+async function measurePause(fault, postgres, env) {
   const [owner, other, balancer] = await Promise.all([
     startServer(env),
     startServer(env),

@@ -19,7 +19,6 @@ const FULL = {
   shapes: Object.keys(SHAPES),
   processes: 5,
   durationMs: 1500,
-  actions: 100_000,
 };
 const SMOKE = {
   sizes: [2],
@@ -28,12 +27,11 @@ const SMOKE = {
   shapes: ['1 kB'],
   processes: 2,
   durationMs: 50,
-  actions: 160,
 };
 
-/** Measures `replicated()` beside `state()` and a Y.Map: latency, bytes, throughput and growth. */
+/** Measures `replicated()` beside `state()` and a Y.Map: latency, bytes and throughput. */
 export async function run({ isSmoke }) {
-  for (const print of [printCosts, printUpload, printThroughput, printGrowth])
+  for (const print of [printCosts, printUpload, printThroughput])
     await print(isSmoke ? SMOKE : FULL);
 }
 
@@ -135,8 +133,8 @@ async function printThroughput({ shapes, processes, durationMs }) {
         { contender, shape, processes },
         async (members) => {
           // The first round is the warm-up.
-          await measureLoad(members, { durationMs });
-          return measureLoad(members, { durationMs });
+          await measureLoad(members, durationMs);
+          return measureLoad(members, durationMs);
         },
       );
       const cells = [rate, median(times), quantile(times, 0.99), cpu[0], median(cpu.slice(1))];
@@ -146,13 +144,9 @@ async function printThroughput({ shapes, processes, durationMs }) {
 }
 
 /** The followers write, and the clock stops when every member has the same value. */
-async function measureLoad(members, { durationMs, actions }) {
+async function measureLoad(members, durationMs) {
   const followers = members.slice(1);
-  const load = {
-    durationMs,
-    count: actions && actions / followers.length,
-    parallel: PARALLEL / followers.length,
-  };
+  const load = { durationMs, parallel: PARALLEL / followers.length };
   const before = await askAll(members, 'cpuMicroseconds');
   const startedAt = performance.now();
   const times = (await askAll(followers, 'write', load)).flat();
@@ -160,29 +154,6 @@ async function measureLoad(members, { durationMs, actions }) {
   const rate = (1000 * times.length) / (performance.now() - startedAt);
   const after = await askAll(members, 'cpuMicroseconds');
   return { rate, times, cpu: after.map((used, at) => (used - before[at]) / times.length) };
-}
-
-async function printGrowth({ actions, processes }) {
-  console.log(
-    `\n${processes} \`quorum()\` voters with \`memoryStore()\` and a state of 1 kB. Target: no growth.\n`,
-  );
-  table(
-    ['actions', 'actions/s', 'leader heap, kB', 'largest follower heap, kB', 'largest journal, kB'],
-    [],
-  );
-  const step = actions / 5;
-  await withCluster(
-    { contender: '`replicated()`', shape: '1 kB', hasQuorum: true, processes },
-    async (members) => {
-      for (let done = step; done <= actions; done += step) {
-        const { rate } = await measureLoad(members, { actions: step });
-        const [leader, ...followers] = await askAll(members, 'heapBytes');
-        const journals = await askAll(members, 'journalBytes');
-        const sizes = [leader, Math.max(...followers), Math.max(...journals)];
-        row([done, rate, ...sizes.map((bytes) => bytes / 1000)].map(format));
-      }
-    },
-  );
 }
 
 const format = (value) => spread([value]);

@@ -9,10 +9,7 @@ import { install, root, tool } from '../test-support/programs/workspace.mjs';
 
 const PARTS = [
   'sizes',
-  'traffic',
-  'membership',
   'mesh',
-  'crashes',
   'connect',
   'crowd',
   'server',
@@ -20,11 +17,9 @@ const PARTS = [
   'quiet',
   'deploys',
   'boards',
-  'room-list',
   'stalls',
   'replicas',
   'presence',
-  'networks',
   'tabs',
   'yjs',
   'takeover',
@@ -47,7 +42,6 @@ async function main() {
   const isSmoke = args.includes('--smoke');
   const isFull = args.includes('--full');
   const isSmall = args.includes('--small');
-  const seeds = seedRange(args.find((arg) => arg.startsWith('--seeds=')));
   const chosen = args.filter((arg) => !arg.startsWith('--'));
   const known = [...PARTS, ...LONG_CHECKS];
   const unknown = chosen.find((part) => !known.includes(part));
@@ -56,7 +50,7 @@ async function main() {
   printMachine(args);
   for (const part of chosen.length > 0 ? chosen : PARTS) {
     console.log(`\n## ${part}\n`);
-    await run(part, { isSmoke, isFull, isSmall, seeds });
+    await run(part, { isSmoke, isFull, isSmall });
   }
 }
 
@@ -69,15 +63,6 @@ async function run(part, options) {
   const [code] = await once(child, 'exit');
   process.off('exit', stop);
   if (code !== 0) throw new Error(`The part ${part} failed.`);
-}
-
-/** Parses `--seeds=1-500`, which selects one shard of a long run. */
-function seedRange(option) {
-  if (option === undefined) return null;
-  const [, from, to] = /^--seeds=(\d{1,6})-(\d{1,6})$/.exec(option) ?? [];
-  if (Number(from) >= 1 && Number(to) >= Number(from))
-    return { from: Number(from), to: Number(to) };
-  throw new RangeError(`--seeds must be like 1-500, got ${option.slice('--seeds='.length)}`);
 }
 
 /** Benchmarks measure the built packages, which is what users run. */

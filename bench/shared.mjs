@@ -17,7 +17,6 @@ const FULL = {
   runs: 5,
   calls: 4000,
   events: 30_000,
-  failoverTabs: 50,
   burst: 10_000,
   singleEvents: 200,
   warmUpEvents: 10,
@@ -30,7 +29,6 @@ const SMOKE = {
   runs: 1,
   calls: 32,
   events: 100,
-  failoverTabs: 2,
   burst: 100,
   singleEvents: 3,
   warmUpEvents: 1,
@@ -39,10 +37,7 @@ const SMOKE = {
   quietMs: 0,
 };
 
-/**
- * Measures `shared()`: the only tab, throughput, large results, events, feeds and failover among
- * many tabs.
- */
+/** Measures `shared()`: the only tab, throughput, large results, events and feeds. */
 export async function run({ isSmoke }) {
   // Otherwise Chromium copies every WebSocket message to Puppeteer, which slows a burst.
   const browser = await launchBrowser({ networkEnabled: false });
@@ -57,7 +52,6 @@ export async function run({ isSmoke }) {
       printFeedSpeed,
       printFeedCpu,
       printFeedConnections,
-      printFailover,
     ]) {
       await print(openTab, isSmoke ? SMOKE : FULL, browser);
       await browser.closeTabs();
@@ -187,33 +181,5 @@ async function printEvents(openTab, { runs, events }) {
   table(
     ['', 'sent in one task', 'each in its own task'],
     rows.map(({ label, times }) => [label, ...times.map((values) => spread(values))]),
-  );
-}
-
-async function printFailover(openTab, { runs, failoverTabs }) {
-  const tabs = [];
-  const times = { closed: [], crashed: [] };
-  for (let turn = 0; turn < runs; turn += 1) {
-    for (const [fault, list] of Object.entries(times)) {
-      while (tabs.length < failoverTabs) {
-        tabs.push(await openTab());
-        await ask(tabs.at(-1), 'open', 'worker');
-      }
-      const leads = await Promise.all(tabs.map((tab) => ask(tab, 'isLeader')));
-      const [leader] = tabs.splice(leads.indexOf(true), 1);
-      const inject = fault === 'closed' ? () => leader.close() : await leader.crashing();
-      const former = await ask(tabs.at(-1), 'who');
-      const startedAt = performance.now();
-      const answered = ask(tabs.at(-1), 'untilOther', former).then(() => performance.now());
-      const [answeredAt] = await Promise.all([answered, inject()]);
-      list.push(answeredAt - startedAt);
-    }
-  }
-  console.log(
-    `\nMilliseconds until the next leader's worker answers, among ${failoverTabs} tabs.\n`,
-  );
-  table(
-    ['leader', 'first answer'],
-    Object.entries(times).map(([fault, list]) => [fault, spread(list)]),
   );
 }

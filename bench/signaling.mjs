@@ -5,7 +5,6 @@
 // machines. Memory and CPU time exclude the broker.
 import { fileURLToPath } from 'node:url';
 import { Process } from './signaling/process.mjs';
-import { FAULTS, recover } from './signaling/recovery.mjs';
 import { SERVERS, startServers } from './signaling/servers.mjs';
 import { quantile, spread, table } from './statistics.mjs';
 
@@ -19,15 +18,8 @@ const COLUMNS = [
   'peak signals per second',
 ];
 
-/** Compares signaling servers' throughput and latency, then measures Doyen's recovery. */
+/** Compares signaling servers' throughput and latency. */
 export async function run({ isSmoke }) {
-  const parts = [compareLoads, showRecovery];
-  // Recovery is mostly waiting, so a smoke run overlaps the parts. Real measurements run alone.
-  if (isSmoke) await Promise.all(parts.map((part) => part(isSmoke)));
-  else for (const part of parts) await part(isSmoke);
-}
-
-async function compareLoads(isSmoke) {
   const runs = isSmoke ? 1 : 3;
   const signals = isSmoke ? 200 : 5000;
   const floodMs = isSmoke ? 200 : 2000;
@@ -45,20 +37,6 @@ async function compareLoads(isSmoke) {
     );
     console.log('');
   }
-}
-
-async function showRecovery(isSmoke) {
-  const runs = isSmoke ? 1 : 5;
-  const rows = [];
-  for (const broker of isSmoke ? ['redis'] : ['redis', 'nats']) {
-    const figures = [];
-    for (let turn = 0; turn < runs; turn += 1)
-      figures.push(await Promise.all(Object.keys(FAULTS).map((fault) => recover(broker, fault))));
-    rows.push([broker, ...columnsOf(figures)]);
-  }
-  console.log(`Milliseconds until all rooms have recovered; median of ${runs} (min–max).\n`);
-  table(['broker', 'after an instance was killed', 'after the broker is back'], rows);
-  console.log('');
 }
 
 /** Returns one value per result column. */

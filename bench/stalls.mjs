@@ -1,5 +1,5 @@
-// Measures how long a load on `createRoomServer()` delays another room in the same process, and how
-// fast honest use is. The server, the load and the bystander each have a process of their own.
+// Measures how long a load on `createRoomServer()` delays another room in the same process.
+// The server, the load and the bystander each have a process of their own.
 //
 // DOYEN_BASELINE is the path of another built checkout, whose results appear as a "before" column.
 // DOYEN_ROWS is a regular expression that selects lines by name.
@@ -8,7 +8,6 @@ import { startPostgres } from '../test-support/brokers/postgres.mjs';
 import { startProcess } from './node-room/process.mjs';
 import { checkoutsToCompare } from './stalls/checkout.mjs';
 import { delayDatabase } from './stalls/distant-database.mjs';
-import { HONEST_USES } from './stalls/honest-uses.mjs';
 import { LOADS } from './stalls/loads.mjs';
 import { row, table } from './statistics.mjs';
 
@@ -18,7 +17,7 @@ const MAX_WAIT_MS = 10_000;
 const MAX_STEP_MS = 60_000;
 const POLL_MS = 100;
 
-/** Prints the bystander's longest waits, and then the times of honest use. */
+/** Prints the bystander's longest waits. */
 export async function run({ isSmoke }) {
   const { DOYEN_ROWS = '' } = process.env;
   const checkouts = checkoutsToCompare();
@@ -42,8 +41,6 @@ export async function run({ isSmoke }) {
 
   try {
     await printTable("Another room's longest wait, in s", LOADS, measureWait);
-    console.log();
-    await printTable('Honest use', HONEST_USES, measureUse);
   } finally {
     await postgres.close();
   }
@@ -108,10 +105,6 @@ async function measureWait(load, startBystander) {
   if (longestMs > MAX_WAIT_MS) return `over ${MAX_WAIT_MS / 1000}`;
   const seconds = (longestMs / 1000).toFixed(2);
   return (await running) ? seconds : `${seconds} (load unfinished after ${MAX_STEP_MS / 1000} s)`;
-}
-
-function measureUse(load) {
-  return Promise.race([load.ask('run'), afterLimit(`over ${MAX_STEP_MS / 1000} s`)]);
 }
 
 function inTime(promise, step) {

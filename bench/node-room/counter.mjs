@@ -5,8 +5,5 @@ export const COUNTER = {
   actions: {
     ...CARD_ACTIONS,
     add: (draft) => ++draft.count,
-    setNotes(draft, notes) {
-      draft.notes = notes;
-    },
   },
 };

@@ -7,7 +7,6 @@ import { COUNTER } from './counter.mjs';
 
 const { CONTENDER = 'doyen', DATABASE_URL, DIRECTORY, ORIGIN, PORT = 0 } = process.env;
 const port = Number(PORT);
-let rooms;
 
 async function openPool() {
   const { Pool } = await import('pg');
@@ -16,7 +15,7 @@ async function openPool() {
 
 async function serveRooms() {
   const { createRoomServer } = await importFromCheckout('@doyen/room/node');
-  rooms = createRoomServer({
+  const rooms = createRoomServer({
     ...COUNTER,
     ...(DIRECTORY ? { directory: DIRECTORY } : { database: await openPool() }),
     ...(ORIGIN && { origins: [ORIGIN] }),
@@ -112,23 +111,6 @@ const MEASUREMENTS = {
   rss: () => process.memoryUsage.rss(),
   cpu,
   'startup-cpu': () => startupCpuMs,
-  async 'read-cpu'() {
-    const usedMs = cpu();
-    for await (const { roomId } of rooms.list()) await rooms.read(roomId);
-    return cpu() - usedMs;
-  },
-  async list() {
-    const startedAt = performance.now();
-    let count = 0;
-    for await (const _ of rooms.list()) count += 1;
-    return { count, ms: performance.now() - startedAt };
-  },
-  async 'list-memory'() {
-    const samples = [memory()];
-    let count = 0;
-    for await (const _ of rooms.list()) if (++count % 1000 === 0) samples.push(memory());
-    return Math.max(...samples) - samples[0];
-  },
 };
 
 process.on('disconnect', () => process.exit());

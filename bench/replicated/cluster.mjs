@@ -2,12 +2,12 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 
 /** Runs `work` with `processes` Node processes that are connected by loopback WebSockets. */
-export async function withCluster({ contender, shape, hasQuorum, processes }, work) {
+export async function withCluster({ contender, shape, processes }, work) {
   const ids = [...'abcde'].slice(0, processes);
   const members = ids.map(startMember);
   try {
     const url = await members[0].ask('listen');
-    await Promise.all(members.map(({ id, ask }) => ask('join', { id, ids, url, hasQuorum })));
+    await Promise.all(members.map(({ id, ask }) => ask('join', { id, ids, url })));
     await askAll(members, 'open', { contender, shape });
     return await work(members);
   } finally {

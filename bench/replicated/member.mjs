@@ -1,10 +1,8 @@
 // One member in its own process. cluster.mjs calls the commands below.
 import { once } from 'node:events';
-import { join, quorum } from '@doyen/core';
-import { memoryStore } from '@doyen/core/store';
+import { join } from '@doyen/core';
 import { websocket } from '@doyen/core/websocket';
 import { WebSocket, WebSocketServer } from 'ws';
-import { heapBytes } from '../../test-support/heap.mjs';
 import { until } from '../until.mjs';
 import { CONTENDERS, SHAPES } from './contenders.mjs';
 
@@ -14,7 +12,6 @@ let listener;
 let node;
 let rows;
 let keys;
-let openJournal;
 let votes = 0;
 
 const commands = {
@@ -27,16 +24,12 @@ const commands = {
   },
 
   /** Only the listener can lead, so every follower has a direct link to the leader. */
-  async join({ id, ids, url, hasQuorum }) {
+  async join({ id, ids, url }) {
     node = await join({
       cluster: 'bench',
       id,
       transport: listener ?? websocket({ url, WebSocket }),
       candidate: listener !== undefined,
-      ...(hasQuorum && {
-        election: quorum({ voters: ids }),
-        store: createStore(),
-      }),
     });
     await until(() => node.members.length === ids.length && node.leadership.current);
   },
@@ -48,11 +41,11 @@ const commands = {
   },
 
   /** Returns the latency of each write. */
-  async write({ parallel, count = Infinity, durationMs = Infinity }) {
+  async write({ parallel, durationMs }) {
     const times = [];
-    const [lastVote, deadline] = [votes + count, performance.now() + durationMs];
+    const deadline = performance.now() + durationMs;
     const work = async () => {
-      while (votes < lastVote && performance.now() < deadline) {
+      while (performance.now() < deadline) {
         const startedAt = performance.now();
         votes += 1;
         await rows.write({ key: keys[(votes * STRIDE + process.pid * 101) % keys.length], votes });
@@ -64,28 +57,12 @@ const commands = {
   },
 
   votes: () => keys.map(rows.read).join(),
-  heapBytes: () => heapBytes().bytes,
 
   cpuMicroseconds() {
     const { user, system } = process.cpuUsage();
     return user + system;
   },
-
-  journalBytes: async () => Buffer.byteLength((await openJournal().read()).join('')),
 };
-
-/** A store in memory keeps the disk's speed out of the results. */
-function createStore() {
-  const store = memoryStore();
-  return {
-    read: (key) => store.read(key),
-    write: (...args) => store.write(...args),
-    journal(key) {
-      openJournal = () => store.journal(key);
-      return openJournal();
-    },
-  };
-}
 
 process.on('message', async ([name, input]) => process.send([await commands[name](input)]));
 process.on('disconnect', () => process.exit());

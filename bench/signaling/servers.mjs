@@ -7,7 +7,7 @@ import { Process } from './process.mjs';
 const DOYEN = { protocol: 'doyen', script: ['signaling/doyen-server.mjs'], instances: 1 };
 
 /** Instances of Doyen's server that share their rooms over a broker, `redis` or `nats`. */
-export const sharedServer = (broker, instances) => ({
+const sharedServer = (broker, instances) => ({
   ...DOYEN,
   name: `Doyen, ${instances} instances over ${broker === 'nats' ? 'NATS' : 'Redis'}`,
   broker,
@@ -50,7 +50,7 @@ export async function startServers({ script: [script, ...args], instances, broke
       const all = await Promise.all(processes.map((each) => each.ask(what)));
       return all.reduce((sum, value) => sum + value, 0);
     };
-    return { broker, processes, ports, used, end };
+    return { ports, used, end };
   } catch (error) {
     await end();
     throw error;

@@ -3,12 +3,11 @@
 // - `full` and `smoke` are the sizes that its steps receive. A smoke run skips a line without one.
 // - `save(size)` optionally fills rooms on a server that is then replaced.
 // - `prepare(size)` optionally connects clients before the measurement begins.
-// - `run(size, prepared)` is what is measured. For honest use, it returns the text of its cell.
+// - `run(size, prepared)` is what is measured.
 // - `databaseMs` optionally lengthens each round trip to the database.
-import { HONEST_USES } from './honest-uses.mjs';
 import { LOADS } from './loads.mjs';
 
-const line = [...LOADS, ...HONEST_USES].find(({ name }) => name === process.env.LINE);
+const line = LOADS.find(({ name }) => name === process.env.LINE);
 const size = JSON.parse(process.env.SIZE);
 let prepared;
 

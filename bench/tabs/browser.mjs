@@ -89,15 +89,6 @@ class Tab {
     return this.#page.evaluate(work, ...args);
   }
 
-  /** The size of the JavaScript heap after a full garbage collection. */
-  async heapBytes() {
-    const session = await this.#page.createCDPSession();
-    await session.send('HeapProfiler.collectGarbage');
-    const { usedSize } = await session.send('Runtime.getHeapUsage');
-    await session.detach();
-    return usedSize;
-  }
-
   /** The CPU time that the tab's main thread spends on tasks while `work` runs. */
   async mainThreadMs(work) {
     const session = await this.#page.createCDPSession();

@@ -105,7 +105,7 @@ export const SUITES = [
         postgres,
         etcd,
         etcdctl,
-        ...(canCreateNamespaces ? [coturn, iproute2, nftables, python] : []),
+        ...(canCreateNamespaces ? [iproute2, python] : []),
       ],
     },
   ]),

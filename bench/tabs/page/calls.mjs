@@ -2,13 +2,11 @@ import { service } from '@doyen/core/service';
 import { join } from '@doyen/core/tabs';
 import { expose, wrap } from 'comlink';
 import { Tab } from 'tab-election';
-import { state } from '../../../packages/core/dist/features/service/state.js';
-import { INPUT, measureMessageRate, measureRate } from './rates.mjs';
+import { INPUT, measureRate } from './rates.mjs';
 
 const me = crypto.randomUUID();
 const methods = { echo: (value) => value, who: () => me };
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
-let node;
 
 /**
  * Sets up each RPC library, with the first tab as the server. Each returns a function that calls a
@@ -16,7 +14,7 @@ let node;
  */
 const ways = {
   async doyen(name) {
-    node = await join({ cluster: name });
+    const node = await join({ cluster: name });
     const remote = service(node, 'bench', () => methods);
     return (method, input) => remote[method](input);
   },
@@ -77,16 +75,6 @@ globalThis.measureCalls = async (count, pauseMs = 0) => {
 };
 
 globalThis.measureRate = (...args) => measureRate((value) => call('echo', value), ...args);
-
-/** Defines `count` states, which the leader sets once. */
-globalThis.defineStates = (count) => {
-  for (let index = 0; index < count; index += 1) {
-    const shared = state(node, `state-${index}`, 0);
-    void node.leadership.lead((term) => shared.set(term, 1));
-  }
-};
-
-globalThis.measureMessageRate = measureMessageRate;
 
 globalThis.askWho = () => call('who');
 

@@ -13,17 +13,3 @@ export async function measureRate(echo, count, parallel) {
   await Promise.all(Array.from({ length: parallel }, work));
   return (1000 * count) / (performance.now() - begun);
 }
-
-/** Returns how many BroadcastChannel messages this tab posts per second. */
-export async function measureMessageRate(windowMs) {
-  const { postMessage } = BroadcastChannel.prototype;
-  let posted = 0;
-  BroadcastChannel.prototype.postMessage = function (message) {
-    posted += 1;
-    postMessage.call(this, message);
-  };
-  const start = performance.now();
-  await new Promise((resolve) => setTimeout(resolve, windowMs));
-  BroadcastChannel.prototype.postMessage = postMessage;
-  return (1000 * posted) / (performance.now() - start);
-}

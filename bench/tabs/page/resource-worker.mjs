@@ -1,7 +1,6 @@
 import { expose } from '@doyen/core/shared';
 import * as comlink from 'comlink';
 
-const me = crypto.randomUUID();
 const rows = Array.from({ length: 10_000 }, (_, id) => ({
   id,
   name: `Customer ${id}`,
@@ -9,7 +8,7 @@ const rows = Array.from({ length: 10_000 }, (_, id) => ({
   total: id / 7,
   isPaid: true,
 }));
-const methods = { echo: (value) => value, who: () => me, rows: () => rows };
+const methods = { echo: (value) => value, rows: () => rows };
 const serve = ({ ports: [port] }) => comlink.expose(methods, port);
 
 if (globalThis.name === 'doyen') expose(() => methods);

@@ -4,12 +4,10 @@ import { measureRate } from './rates.mjs';
 
 const SCRIPT = '/resource-worker.js';
 const methods = { echo: (value) => value };
-const resources = new Map();
 const apis = new Map();
 
 function define(name, factory) {
-  const resource = shared(name, factory, { idempotent: ['echo', 'who'] });
-  resources.set(name, resource);
+  const resource = shared(name, factory, { idempotent: ['echo'] });
   resource.subscribe(() => undefined);
   return resource.api;
 }
@@ -60,10 +58,5 @@ globalThis.bench = {
     const startedAt = performance.now();
     for (let turn = 0; turn < count; turn += 1) await apis.get(name).rows();
     return (performance.now() - startedAt) / count;
-  },
-  isLeader: () => resources.get('worker').getSnapshot().isLeader,
-  who: () => apis.get('worker').who(),
-  async untilOther(former) {
-    while ((await this.who()) === former);
   },
 };

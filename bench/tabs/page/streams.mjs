@@ -15,26 +15,6 @@ const numbers = shared('numbers', () => {
   };
 });
 
-const feed = shared(
-  'feed',
-  async ({ key: url, fail, signal }) => {
-    const socket = new WebSocket(url);
-    socket.onclose = fail;
-    signal.onabort = () => socket.close();
-    await new Promise((resolve) => socket.addEventListener('open', resolve));
-    return {
-      read: () =>
-        eventStream((emit) => {
-          const listener = ({ data }) => emit(JSON.parse(data));
-          socket.addEventListener('message', listener);
-          socket.send('subscribe');
-          return () => socket.removeEventListener('message', listener);
-        }),
-    };
-  },
-  { keyed: true },
-);
-
 /** Returns how many items arrived in order, and the error if the stream failed. */
 async function drain(stream, count) {
   let received = 0;
@@ -82,7 +62,4 @@ globalThis.bench = {
     cancelAnimationFrame(frame);
     return performance.now() - startedAt;
   },
-  connect: (url) =>
-    new Promise((resolve) => feed(url).subscribe(({ status }) => status === 'ready' && resolve())),
-  readFeed: (url, count) => drain(feed(url).api.read(), count),
 };
