@@ -1,10 +1,7 @@
 // The CPU time of editing a room that holds one wide record. The contenders take turns,
 // and their first round is a warm-up. deploys.mjs restarts a server that has many such boards.
-//
-// DOYEN_BASELINE is the path of another built checkout, whose servers and pages appear as "before".
 import { randomUUID } from 'node:crypto';
 import { createSignalingServer } from '@doyen/signaling/node';
-import { checkoutsToCompare } from './stalls/checkout.mjs';
 import { row, spread, table } from './statistics.mjs';
 import { launchBrowser } from './tabs/browser.mjs';
 import { openSite } from './tabs/site.mjs';
@@ -16,22 +13,22 @@ const SMOKE = { rounds: 1, sizes: [10], moves: 1 };
 /** Two devices in Chromium share a board. The first one hosts it, and moves the cards. */
 export async function run({ isSmoke }) {
   const { sizes, ...plan } = isSmoke ? SMOKE : FULL;
-  const checkouts = checkoutsToCompare();
-  const sites = await Promise.all(Object.values(checkouts).map((path) => openSite(path)));
-  const origins = sites.map((site) => new URL(site.url('board')).origin);
-  const server = createSignalingServer({ origins });
+  const site = await openSite();
+  const server = createSignalingServer({ origins: [new URL(site.url('board')).origin] });
   try {
     const { port } = await server.listen({ port: 0 });
     const signaling = `ws://127.0.0.1:${port}/v1`;
 
-    table(["host's CPU per move, ms", ...Object.keys(checkouts), 'Y.Map'], []);
+    table(["host's CPU per move, ms", 'Doyen', 'Y.Map'], []);
     for (const cards of sizes) {
-      const urls = sites.map((site) => site.url('board', { cluster: randomUUID(), signaling }));
-      urls.push(sites[0].url('board', { cluster: randomUUID() }));
+      const urls = [
+        site.url('board', { cluster: randomUUID(), signaling }),
+        site.url('board', { cluster: randomUUID() }),
+      ];
       row([`${spread([cards])} cards`, ...(await measureMoves(urls, cards, plan))]);
     }
   } finally {
-    await Promise.all([server, ...sites].map((each) => each.close()));
+    await Promise.all([server.close(), site.close()]);
   }
 }
 

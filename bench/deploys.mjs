@@ -1,15 +1,13 @@
 // What a deploy of `createRoomServer()` costs its pages, on PostgreSQL and over real sockets. The
 // restart is measured as in quiet.mjs. Here, rooms can also be used boards, and Hocuspocus saves
 // its documents in PostgreSQL too.
-//
-// DOYEN_BASELINE is the path of another built checkout, whose servers and pages appear as "before".
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startPostgres } from '../test-support/brokers/postgres.mjs';
 import { close, measureRestart, open, RESTART_COLUMNS } from './quiet/restart.mjs';
 import { SETTLE_MS } from './quiet/times.mjs';
-import { checkoutsToCompare } from './stalls/checkout.mjs';
 import { row, table } from './statistics.mjs';
 
+const CONTENDERS = { Doyen: 'doyen', Hocuspocus: 'stored-hocuspocus' };
 const FULL = {
   settleMs: SETTLE_MS,
   sizes: [150, 300, 600, 1500],
@@ -29,12 +27,12 @@ export async function run({ isSmoke, isSmall }) {
   const plan = isSmoke ? SMOKE : { ...FULL, ...(isSmall && SMALL) };
   const postgres = await startPostgres();
 
-  /** Returns each checkout's name and environment, with an empty database. */
+  /** Returns each contender's name and environment, with an empty database. */
   async function createSites() {
     const sites = [];
-    for (const [name, CHECKOUT] of Object.entries(checkoutsToCompare())) {
+    for (const [name, CONTENDER] of Object.entries(CONTENDERS)) {
       const DATABASE_URL = await postgres.createDatabase();
-      sites.push({ name, env: { CONTENDER: 'doyen', CHECKOUT, DATABASE_URL } });
+      sites.push({ name, env: { CONTENDER, DATABASE_URL } });
     }
     return sites;
   }
@@ -43,9 +41,7 @@ export async function run({ isSmoke, isSmall }) {
     table([title, 'server', ...RESTART_COLUMNS], []);
 
     for (const size of sizes) {
-      const DATABASE_URL = await postgres.createDatabase();
-      const rival = { name: 'Hocuspocus', env: { CONTENDER: 'stored-hocuspocus', DATABASE_URL } };
-      await compareRestarts([rival, ...(await createSites())], size, { ...plan, content });
+      await compareRestarts(await createSites(), size, { ...plan, content });
     }
   }
 
@@ -65,8 +61,8 @@ async function compareRestarts(sites, size, { settleMs, content }) {
   try {
     await sleep(settleMs);
 
-    // The newer code goes first, so that the other servers' idle pages can only count against it.
-    for (const setup of setups.toReversed()) {
+    // Doyen goes first, so that the other server's idle pages can only count against it.
+    for (const setup of setups) {
       row(await measureRestart(setup));
       await close(setup);
     }

@@ -1,12 +1,10 @@
 // Measures how long a load on `createRoomServer()` delays another room in the same process.
 // The server, the load and the bystander each have a process of their own.
 //
-// DOYEN_BASELINE is the path of another built checkout, whose results appear as a "before" column.
 // DOYEN_ROWS is a regular expression that selects lines by name.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startPostgres } from '../test-support/brokers/postgres.mjs';
 import { startProcess } from './node-room/process.mjs';
-import { checkoutsToCompare } from './stalls/checkout.mjs';
 import { delayDatabase } from './stalls/distant-database.mjs';
 import { LOADS } from './stalls/loads.mjs';
 import { row, table } from './statistics.mjs';
@@ -20,27 +18,19 @@ const POLL_MS = 100;
 /** Prints the bystander's longest waits. */
 export async function run({ isSmoke }) {
   const { DOYEN_ROWS = '' } = process.env;
-  const checkouts = checkoutsToCompare();
   const selection = new RegExp(DOYEN_ROWS, 'i');
   const postgres = await startPostgres();
 
-  async function printTable(title, lines, measure) {
-    table([title, ...Object.keys(checkouts)], []);
-    for (const line of lines) {
+  try {
+    table(['load', "another room's longest wait, s"], []);
+    for (const line of LOADS) {
       const size = isSmoke ? line.smoke : line.full;
       if (!size || !selection.test(line.name)) continue;
-      const cells = [];
-      for (const CHECKOUT of Object.values(checkouts)) {
-        const DATABASE_URL = await postgres.createDatabase();
-        const env = { CHECKOUT, DATABASE_URL, LINE: line.name, SIZE: JSON.stringify(size) };
-        cells.push(await runLine(line, env, measure).catch(reportFailure));
-      }
-      row([line.name, ...cells]);
-    }
-  }
 
-  try {
-    await printTable("Another room's longest wait, in s", LOADS, measureWait);
+      const DATABASE_URL = await postgres.createDatabase();
+      const env = { DATABASE_URL, LINE: line.name, SIZE: JSON.stringify(size) };
+      row([line.name, await runLine(line, env).catch(reportFailure)]);
+    }
   } finally {
     await postgres.close();
   }
@@ -53,8 +43,8 @@ function reportFailure(error) {
   return 'failed';
 }
 
-/** Runs one line against one checkout in fresh processes, and returns the text of its cell. */
-async function runLine(line, env, measure) {
+/** Runs one line in fresh processes, and returns the text of its cell. */
+async function runLine(line, env) {
   const children = [];
   const proxy = line.databaseMs && (await delayDatabase(env.DATABASE_URL, line.databaseMs));
   async function start(role, server) {
@@ -75,7 +65,7 @@ async function runLine(line, env, measure) {
     const server = await start('server');
     const load = await start('load', server);
     await inTime(load.ask('prepare'), 'Preparing the load');
-    const result = measure(load, () => start('bystander', server));
+    const result = measureWait(load, () => start('bystander', server));
     return await Promise.race([result, server.exited.then(() => 'crashed')]);
   } finally {
     await Promise.all(children.map((child) => child.end()));

@@ -1,11 +1,9 @@
 import { once } from 'node:events';
+import { joinRoom } from '@doyen/room';
 import { HocuspocusProvider, HocuspocusProviderWebsocket } from '@hocuspocus/provider';
 import { WebSocket as PlainSocket } from 'ws';
 import { addCards, moveCard } from '../boards/y-cards.mjs';
-import { importFromCheckout } from '../stalls/checkout.mjs';
 import { COUNTER } from './counter.mjs';
-
-const { joinRoom } = await importFromCheckout('@doyen/room');
 
 /** `act()` resolves once the server has saved and confirmed an action. */
 export async function visitRoom(port, cluster, user, WebSocket = PlainSocket) {

@@ -2,7 +2,6 @@
 // Each contender imports its own libraries, so that its memory and startup time include no others.
 import { once } from 'node:events';
 import { WebSocketServer } from 'ws';
-import { importFromCheckout } from '../stalls/checkout.mjs';
 import { COUNTER } from './counter.mjs';
 
 const { CONTENDER = 'doyen', DATABASE_URL, DIRECTORY, ORIGIN, PORT = 0 } = process.env;
@@ -14,7 +13,7 @@ async function openPool() {
 }
 
 async function serveRooms() {
-  const { createRoomServer } = await importFromCheckout('@doyen/room/node');
+  const { createRoomServer } = await import('@doyen/room/node');
   const rooms = createRoomServer({
     ...COUNTER,
     ...(DIRECTORY ? { directory: DIRECTORY } : { database: await openPool() }),

@@ -1,13 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import net from 'node:net';
 import { join } from '@doyen/core';
+import { joinRoom } from '@doyen/room';
 import { WebSocket } from 'ws';
 import { instancePrefixOf } from '../../packages/room/dist/replicated/protocol/users.js';
 import { roomServer } from '../../packages/room/dist/transport/room-endpoint.js';
 import { BOARD } from './board.mjs';
-import { importFromCheckout } from './checkout.mjs';
 
-const { joinRoom } = await importFromCheckout('@doyen/room');
 const { PORT } = process.env;
 
 /** Joins a room as an ordinary page, which is anonymous if `user` is undefined. */

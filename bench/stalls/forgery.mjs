@@ -1,8 +1,7 @@
 // These are the messages that a modified page could send. None waits for an acknowledgment, so a
 // load ends even if the server drops them.
-import { importFromCheckout } from './checkout.mjs';
+import { SERVER_ID } from '@doyen/core/internal';
 
-const { SERVER_ID } = await importFromCheckout('@doyen/core/internal');
 const REPLICATION_CHANNEL = 'doyen/replicated';
 const PRESENCE_CHANNEL = 'doyen/presence';
 const PART_BYTES = 60 * 1024;

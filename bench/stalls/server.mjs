@@ -1,9 +1,9 @@
 // This is the server process. A token is a user's name, and a visitor without one is anonymous.
+
+import { createRoomServer } from '@doyen/room/node';
 import pg from 'pg';
 import { BOARD } from './board.mjs';
-import { importFromCheckout } from './checkout.mjs';
 
-const { createRoomServer } = await importFromCheckout('@doyen/room/node');
 const rooms = createRoomServer({
   ...BOARD,
   database: new pg.Pool({ connectionString: process.env.DATABASE_URL }),

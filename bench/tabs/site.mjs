@@ -28,9 +28,9 @@ const SCRIPTS = [...PAGES, 'shared-worker', 'resource-worker', 'pglite-worker'];
 /** PGlite fetches these files from beside its script. */
 const PGLITE_FILES = ['pglite.wasm', 'pglite.data', 'initdb.wasm'];
 
-/** Serves the pages and a y-websocket server on one port. Rooms run the code in `checkout`. */
-export async function openSite(checkout = root) {
-  const scripts = await buildScripts(checkout);
+/** Serves the pages and a y-websocket server on one port. */
+export async function openSite() {
+  const scripts = await buildScripts();
   const http = createServer(({ url }, response) => {
     const [page] = url.slice(1).split('?');
     if (PGLITE_FILES.includes(page)) return sendPgliteFile(page, response);
@@ -100,12 +100,9 @@ function sendPgliteFile(name, response) {
 }
 
 /** Bundles the built packages as an application would. */
-async function buildScripts(checkout) {
+async function buildScripts() {
   const { outputFiles } = await build({
     entryPoints: SCRIPTS.map((name) => path.join(root, `bench/tabs/page/${name}.mjs`)),
-    // esbuild resolves an alias in the working directory, instead of beside the importing file.
-    alias: { '@doyen/room': '@doyen/room' },
-    absWorkingDir: path.join(checkout, 'bench'),
     bundle: true,
     minify: true,
     write: false,
