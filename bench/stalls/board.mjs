@@ -3,7 +3,6 @@ import { COUNTER } from '../node-room/counter.mjs';
 /** Every room has this definition. Its actions generate their data, so the calls stay small. */
 export const BOARD = {
   initial: { ...COUNTER.initial, notes: {}, points: [] },
-  overwrite: ['add'],
   actions: {
     ...COUNTER.actions,
     createNotes(draft, length) {

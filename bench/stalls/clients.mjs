@@ -9,9 +9,9 @@ import { BOARD } from './board.mjs';
 
 const { PORT } = process.env;
 
-/** Joins a room as an ordinary page, which is anonymous if `user` is undefined. */
-export async function visit(cluster, user, options) {
-  const room = await joinRoom({ ...BOARD, ...accessOf(user), cluster, persist: false, ...options });
+/** Joins a room as an ordinary page. */
+export async function visit(cluster, user) {
+  const room = await joinRoom({ ...BOARD, ...accessOf(user), cluster, persist: false });
   ignoreFaults(room.node);
   return room;
 }
@@ -54,8 +54,7 @@ export function inParallel(length, task) {
 }
 
 function accessOf(user) {
-  const login = user === undefined ? {} : { user, token: () => user };
-  return { server: `ws://127.0.0.1:${PORT}/rooms`, WebSocket, ...login };
+  return { server: `ws://127.0.0.1:${PORT}/rooms`, WebSocket, user, token: () => user };
 }
 
 /** A stalled server causes faults, which would be logged without a listener. */

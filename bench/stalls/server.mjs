@@ -1,5 +1,4 @@
-// This is the server process. A token is a user's name, and a visitor without one is anonymous.
-
+// This is the server process. A token is a user's name.
 import { createRoomServer } from '@doyen/room/node';
 import pg from 'pg';
 import { BOARD } from './board.mjs';
@@ -7,7 +6,7 @@ import { BOARD } from './board.mjs';
 const rooms = createRoomServer({
   ...BOARD,
   database: new pg.Pool({ connectionString: process.env.DATABASE_URL }),
-  authorize: ({ token }) => (token ? { user: token } : true),
+  authorize: ({ token }) => ({ user: token }),
   // The loads cause errors on purpose.
   onError: () => undefined,
 });
