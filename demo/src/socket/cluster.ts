@@ -1,5 +1,5 @@
+import { ServerMonitor } from '../server-monitor.ts';
 import { type Fault, Member, type MemberState } from './member.ts';
-import { ServerMonitor } from './server-monitor.ts';
 
 /** Something that a visitor did, in this tab or another. */
 export interface Incident {
@@ -38,7 +38,8 @@ const SILENCE_MS = 4_000;
 /** Runs this page's members, and watches the server and the members in other tabs. */
 export class Cluster {
   readonly members: readonly Member[];
-  readonly server: ServerMonitor;
+  /** Reports the ID of the member that opened each of this browser's sockets. */
+  readonly server: ServerMonitor<{ sockets: string[] }>;
   incident: Incident | undefined;
   readonly #page = randomId();
   readonly #channel = new BroadcastChannel('socket-demo');
@@ -53,7 +54,8 @@ export class Cluster {
       this.#announce(this.members.map(({ state }) => state));
       this.#review();
     };
-    this.server = new ServerMonitor(browser, announce);
+    const endpoints = { status: `/feed/status?browser=${browser}`, restart: '/feed/restart' };
+    this.server = new ServerMonitor(endpoints, announce);
     const names = NAMES[Number(new URLSearchParams(location.search).get('tab'))] ?? NAMES[0];
     this.members = names.map(
       (name) => new Member(browser, `${name}-${this.#page}`, name, announce),

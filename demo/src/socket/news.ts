@@ -31,7 +31,7 @@ export function newsOf(cluster: Cluster): [headline: string, detail: string] {
   if (victim.id === leader.id) return [`${nameOf(victim)} came back before anyone took over.`, ''];
   return [
     `${nameOf(victim)} ${cause}. ${nameOf(leader)} took over in ${duration}.`,
-    cause === 'hung' && server.sockets.includes(victim.id)
+    cause === 'hung' && server.report?.sockets.includes(victim.id)
       ? 'The hung tab’s socket is ignored, and closes when it wakes up.'
       : 'Each tab resumed from its own cursor.',
   ];

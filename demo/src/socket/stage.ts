@@ -1,4 +1,5 @@
 import { byId, html, keyed, setAttributes, setText, svg } from '../view/element.ts';
+import { drawServer, lineTo } from '../view/server-box.ts';
 import type { Cluster } from './cluster.ts';
 import type { Member, MemberState } from './member.ts';
 import { newsOf } from './news.ts';
@@ -10,7 +11,7 @@ export function drawStage(cluster: Cluster): void {
   const [headline, detail] = newsOf(cluster);
   setText(byId('headline'), headline);
   setText(byId('detail'), detail);
-  drawServer(cluster);
+  drawServer(cluster.server, cluster.server.report?.sockets.length);
   drawLines(cluster);
   for (const member of cluster.members) drawMember(member);
   drawOthers(cluster.others);
@@ -20,24 +21,16 @@ export function drawStage(cluster: Cluster): void {
     setAttributes(button, { 'aria-disabled': String(!cluster.isSettled) });
 }
 
-function drawServer({ server: { status, sockets } }: Cluster): void {
-  const isKnown = status === 'running' || status === 'restarting';
-  setAttributes(byId('server'), { 'data-status': status });
-  setText(byId('socket-count'), isKnown ? String(sockets.length) : '?');
-  setText(byId('socket-noun'), sockets.length === 1 ? 'open socket' : 'open sockets');
-  setText(byId('server-status'), status === 'running' || status === 'unknown' ? '' : status);
-}
-
 function drawLines({ server, members, others, leader }: Cluster): void {
-  const ids = [...new Set(server.sockets)];
+  const ids = [...new Set(server.report?.sockets)];
   const columns = members.length + (others.length > 0 ? 1 : 0);
   const lines = keyed(byId('lines'), ids, () => svg('path'));
   ids.forEach((id, index) => {
     const own = members.findIndex(({ state }) => state.id === id);
     // The last column stands for all other tabs.
-    const x = (((own < 0 ? members.length : own) + 0.5) / columns) * 100;
+    const column = own < 0 ? members.length : own;
     setAttributes(lines[index] as Element, {
-      d: `M50 0C50 60 ${x} 40 ${x} 100`,
+      d: lineTo(column, columns),
       class: id === leader?.id ? 'live' : 'stale',
     });
   });
