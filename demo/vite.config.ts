@@ -21,7 +21,7 @@ export default defineConfig(({ command }) => ({
     rolldownOptions: {
       // React Flow's "use client" means nothing without server rendering.
       checks: { moduleLevelDirective: false },
-      input: [...Object.keys(PAGES), 'board-guest.html'].map(here),
+      input: [...Object.keys(PAGES), 'board-guest.html', 'editor-frame.html'].map(here),
     },
   },
 }));

@@ -11,8 +11,8 @@ const SCHEMES: ['light' | 'dark', axe.RunOptions][] = [
 ];
 
 /** Asserts that axe finds no violations in either color scheme. */
-export async function expectAccessible(page: Page): Promise<void> {
-  await page.addScriptTag({ path: axeFile });
+export async function expectAccessible(page: Page, frames = [page.mainFrame()]): Promise<void> {
+  for (const frame of frames) await frame.addScriptTag({ path: axeFile });
   for (const [colorScheme, options] of SCHEMES) {
     await page.emulateMedia({ colorScheme });
     expect(await page.evaluate(findViolations, options), colorScheme).toEqual([]);

@@ -13,11 +13,9 @@ test('the picture, the editor and the database work on the dev server', async ({
   await pictures[1]?.hasCompleted();
   for (const { page } of pictures) await page.close();
 
-  const editor = new EditorTab((await open('editor')).page);
-  await editor.type('abc');
-  await expect.poll(() => editor.text()).toBe('abc');
-  await expect.poll(() => editor.isSynced()).toBe(true);
-  await expect.poll(() => editor.sockets()).toBe('1');
+  const editor = await EditorTab.open(tabs, `http://localhost:${demo.port}`);
+  await editor.type('Ada', '123');
+  await editor.expectSettled('123');
   await editor.page.close();
 
   const database = new DatabaseTab((await open('database')).page);

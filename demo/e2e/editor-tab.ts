@@ -1,60 +1,72 @@
-import type { Locator } from '@playwright/test';
-import { Tab } from './tab.ts';
+import { type BrowserContext, expect, type Locator, type Page } from '@playwright/test';
+import { documentOf } from '../src/editor/draft.ts';
+import type { Tabs } from './tabs.ts';
+
+const SAMPLE = documentOf({ seat: 0 }).getText('text').toString();
 
 /** Page object for the editor demo. */
-export class EditorTab extends Tab {
-  get area(): Locator {
-    return this.page.getByRole('textbox', { name: 'Document' });
+export class EditorTab {
+  readonly page: Page;
+
+  static async open(tabs: Tabs, origin: string, context?: BrowserContext): Promise<EditorTab> {
+    const page = await tabs.newPage(context);
+    await page.setViewportSize({ width: 1280, height: 720 });
+    await page.goto(tabs.url({ origin: `${origin}/editor.html`, query: '' }));
+    return new EditorTab(page);
   }
 
-  async type(text: string): Promise<void> {
-    await this.area.focus();
-    await this.page.keyboard.type(text);
+  private constructor(page: Page) {
+    this.page = page;
   }
 
-  text(): Promise<string> {
-    return this.page.evaluate(() => globalThis.doyenText?.text.toString() ?? '');
+  pane(name: string): Locator {
+    return this.page.getByRole('region', { name, exact: true });
   }
 
-  /** Returns the rendered lines, without remote cursors. */
-  lines(): Promise<string[]> {
-    return this.area.locator('.cm-line').evaluateAll((lines) =>
-      lines.map((line) => {
-        const copy = line.cloneNode(true) as Element;
-        for (const cursor of copy.querySelectorAll('.cm-ySelectionCaret')) cursor.remove();
-        return copy.textContent ?? '';
-      }),
-    );
+  area(name: string): Locator {
+    return this.pane(name).frameLocator('iframe').getByRole('textbox');
   }
 
-  isSynced(): Promise<boolean> {
-    return this.page.evaluate(() => globalThis.doyenText?.provider.synced ?? false);
+  /** The labels of the other editors' cursors. */
+  cursors(name: string): Locator {
+    return this.area(name).locator('.cm-ySelectionInfo');
   }
 
-  /** Starts recording `status` events. Returns a function that reads the distinct statuses. */
+  button(name: 'Close the leader' | 'Restart the server'): Locator {
+    return this.page.getByRole('button', { name });
+  }
+
+  async type(name: string, text: string): Promise<void> {
+    await this.area(name).pressSequentially(text);
+  }
+
+  /** Records the `status` events of the open editors. Returns a function that reads them. */
   async watchStatuses(): Promise<() => Promise<string[]>> {
     const seen = await this.page.evaluateHandle(() => {
-      const statuses = new Set<string>();
-      globalThis.doyenText?.provider.on('status', ({ status }) => statuses.add(status));
+      const statuses: string[] = [];
+      for (const { provider } of doyenText.editors) {
+        provider.on('status', ({ status }) => statuses.push(status));
+      }
       return statuses;
     });
-    return () => seen.evaluate((statuses) => [...statuses]);
+    return () => seen.jsonValue();
   }
 
-  /** Returns the label that other tabs show on this tab's cursor. */
-  name(): Promise<string> {
-    return this.page.evaluate(
-      () => globalThis.doyenText?.provider.awareness.getLocalState()?.['user'].name ?? '',
-    );
-  }
+  /**
+   * Waits until both editors and the server have the sample and each typed digit exactly once, over
+   * one socket. Pass the digits in ascending order.
+   */
+  async expectSettled(digits: string, sample = SAMPLE): Promise<void> {
+    await expect(async () => {
+      const [left = '', right] = await this.page.evaluate(() =>
+        doyenText.editors.map(({ view }) => view.state.doc.toString()),
+      );
+      expect(right).toBe(left);
+      expect(left.replace(/\d/g, '')).toBe(sample);
+      expect([...left.replace(/\D/g, '')].sort().join('')).toBe(digits);
 
-  /** Returns the server's socket count as displayed on the page. */
-  sockets(): Promise<string | null> {
-    return this.page.locator('#sockets').textContent();
-  }
-
-  /** Returns the labels of the remote cursors. */
-  cursors(): Promise<string[]> {
-    return this.page.locator('.cm-ySelectionInfo').allTextContents();
+      const shown = await this.page.locator('#socket-count, #stored, .sync').allTextContents();
+      expect(shown).toEqual(['1', `${left.length} characters`, 'synced', 'synced']);
+    }).toPass({ timeout: 30_000, intervals: [100] });
   }
 }

@@ -8,7 +8,7 @@ const PAGES = [
   ['Picture', 'picture.html?picture=small&tile=128&iterations=20', '#canvas'],
   ['Board', 'board.html', '.react-flow'],
   ['Poker', 'poker.html', '.game'],
-  ['Editor', 'editor.html', '.cm-editor'],
+  ['Editor', 'editor.html', '.window:first-child iframe'],
   ['Database', 'database.html', '#rows'],
 ] as const;
 

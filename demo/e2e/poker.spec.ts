@@ -1,6 +1,6 @@
 import type { Page } from '@playwright/test';
 import { expectAccessible } from './accessibility.ts';
-import { expect, test } from './browsers.ts';
+import { expect, test } from './tabs.ts';
 
 const click = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
 const players = (page: Page) => page.locator('.players .name');

@@ -1,4 +1,4 @@
-import { type BrowserContext, test as base, expect } from '@playwright/test';
+import { type BrowserContext, test as base, expect, type Page } from '@playwright/test';
 import { type DemoServer, startDemo } from '../server.mjs';
 import { type Leadership, Tab } from './tab.ts';
 
@@ -39,15 +39,20 @@ export class Tabs {
       link?: string;
     } = {},
   ): Promise<Tab> {
-    const context = options.context ?? (await this.#newContext());
-    const page = await context.newPage();
+    const page = await this.newPage(options.context);
     if (options.script) await page.addInitScript(options.script);
+    await page.goto(options.link ?? this.url(options));
+    return new Tab(page).opened();
+  }
+
+  /** Opens a blank page whose errors fail the test. */
+  async newPage(context?: BrowserContext): Promise<Page> {
+    const page = await (context ?? (await this.#newContext())).newPage();
     page.on('console', (message) => {
       if (message.type() === 'error' || message.type() === 'warning') this.#note(message.text());
     });
     page.on('pageerror', (error) => this.#note(String(error.stack)));
-    await page.goto(options.link ?? this.url(options));
-    return new Tab(page).opened();
+    return page;
   }
 
   /** Opens tabs sequentially, so the first is the oldest. */
@@ -91,7 +96,7 @@ export async function split(tabs: readonly Tab[]): Promise<{ leader: Tab; others
   return { leader, others: tabs.filter((tab) => tab !== leader) };
 }
 
-export const test = base.extend<{ tabs: Tabs }, { demo: DemoServer }>({
+export const test = base.extend<{ tabs: Tabs; room: string }, { demo: DemoServer }>({
   demo: [
     // biome-ignore lint/correctness/noEmptyPattern: Playwright asks for a pattern here.
     async ({}, use) => {
@@ -101,6 +106,10 @@ export const test = base.extend<{ tabs: Tabs }, { demo: DemoServer }>({
     },
     { scope: 'worker' },
   ],
+  // biome-ignore lint/correctness/noEmptyPattern: Playwright asks for a pattern here.
+  room: async ({}, use, { testId, retry, repeatEachIndex }) => {
+    await use(`${testId}.${retry}.${repeatEachIndex}`);
+  },
   tabs: async ({ browser, demo }, use, { testId }) => {
     const contexts: BrowserContext[] = [];
     const newContext = async () => {

@@ -1,5 +1,5 @@
 import { createSecret } from '@doyen/webrtc';
-import { expect, test } from './browsers.ts';
+import { expect, test } from './tabs.ts';
 
 for (const name of ['poker', 'board']) {
   test(`the ${name} page has a placeholder before its script, and says why a guest waits`, async ({

@@ -23,10 +23,6 @@ export function initialsOf(id: string): string {
     .join('');
 }
 
-export function shortId(id: string): string {
-  return id.slice(0, 6);
-}
-
 /** Returns a member's color. It is visible in both themes but lacks the contrast for text. */
 export function colorOf(id: string): string {
   // Not rounded: y-codemirror.next takes two cursors of one color for the same, and mixes up their

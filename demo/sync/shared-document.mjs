@@ -40,6 +40,10 @@ export class SharedDocument {
     return this.#sockets.size;
   }
 
+  get characters() {
+    return getYDoc(this.#name).getText('text').length;
+  }
+
   /** Closes every connection and discards the document. */
   close() {
     for (const socket of this.#sockets) socket.terminate();

@@ -32,7 +32,7 @@ test('counts sockets per document', async () => {
   await Promise.all([open('a'), open('a'), open('b')]);
   for (const [name, sockets] of Object.entries({ a: 2, b: 1, c: 0 })) {
     const answer = await fetch(`http://${host()}/sync/${name}`);
-    expect(await answer.json()).toEqual({ sockets });
+    expect(await answer.json()).toEqual({ sockets, characters: 0, isRestarting: false });
   }
 });
 
@@ -73,9 +73,30 @@ test('a stopped server closes its sockets and responds with 503', async () => {
   await closed;
   expect((await fetch(`http://${host()}/sync/a`)).status).toBe(503);
   await expect(open('a')).rejects.toThrow('503');
-  sync.start();
-  await open('a');
-  expect(sync.sockets('a')).toBe(1);
+});
+
+test('a restart drops, forgets and refuses one document, and leaves the others alone', async () => {
+  const ask = async (name: string, init?: RequestInit) =>
+    (await fetch(`http://${host()}/sync/${name}`, init)).json();
+  const running = { isRestarting: false, sockets: 1, characters: 3 };
+
+  const doc = new Y.Doc();
+  doc.getText('text').insert(0, 'abc');
+  const [a, b] = await Promise.all([open('a'), open('b')]);
+  for (const socket of [a, b]) socket.send(updateMessage(Y.encodeStateAsUpdate(doc)));
+  await expect.poll(() => Promise.all([ask('a'), ask('b')])).toEqual([running, running]);
+
+  const closed = closeCode(a);
+  expect(await ask('a', { method: 'POST' })).toEqual({
+    isRestarting: true,
+    sockets: 0,
+    characters: 0,
+  });
+  await expect(open('a')).rejects.toThrow('503');
+  expect(await closed).toBe(1006);
+
+  await ask('b', { method: 'POST', headers: { origin: 'http://elsewhere.example' } });
+  expect(await ask('b')).toEqual(running);
 });
 
 /** Sockets by document name. */

@@ -1,27 +1,38 @@
+import { nameIn } from '../address.ts';
 import { networkProblem } from '../network-probe.ts';
+import { Drawing } from '../view/drawing.ts';
+import { byId, setText } from '../view/element.ts';
 import { explain } from '../view/explain.ts';
-import { readEditorAddress } from './address.ts';
-import { EditorPage } from './editor-page.ts';
-import { Replica } from './replica.ts';
+import { nameLinks } from '../view/masthead.ts';
+import { Pair } from './pair.ts';
+import { drawStage } from './stage.ts';
 
 declare global {
   /** Exposed for the console and for tests. */
-  var doyenText: Replica | undefined;
-}
-
-const page = new EditorPage();
-
-async function open(): Promise<void> {
-  try {
-    const replica = await Replica.open(readEditorAddress(new URL(location.href)));
-    globalThis.doyen = replica.node;
-    globalThis.doyenText = replica;
-    page.show(replica);
-  } catch (error) {
-    page.showFailure(explain(error));
-  }
+  var doyenText: Pair;
 }
 
 addEventListener('hashchange', () => location.reload());
-void open();
-void networkProblem().then((problem) => page.showProblem(problem));
+
+try {
+  start(nameIn(new URL(location.href)));
+} catch (error) {
+  setText(byId('headline'), explain(error));
+}
+
+function start(room: string): void {
+  const drawing = new Drawing(() => drawStage(pair));
+  const pair = new Pair(room, () => drawing.soon());
+  globalThis.doyenText = pair;
+  drawing.now();
+  nameLinks();
+
+  byId('close').addEventListener('click', () => pair.closeLeader());
+  byId('restart').addEventListener('click', () => pair.restartServer());
+  byId('faults').addEventListener('click', () => drawing.now());
+  // A click leaves the focus in the editor, and a phone's keyboard open.
+  byId('faults').addEventListener('mousedown', (event) => event.preventDefault());
+
+  void pair.open();
+  void networkProblem().then((problem) => setText(byId('problem'), problem ?? ''));
+}

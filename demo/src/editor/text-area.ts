@@ -1,24 +1,28 @@
 import { defaultKeymap } from '@codemirror/commands';
-import { EditorState } from '@codemirror/state';
-import { EditorView, keymap, lineNumbers, placeholder } from '@codemirror/view';
+import { EditorView, keymap, placeholder } from '@codemirror/view';
 import { yCollab, yUndoManagerKeymap } from 'y-codemirror.next';
-import { UndoManager } from 'yjs';
-import type { Replica } from './replica.ts';
+import type { WebsocketProvider } from 'y-websocket';
+import { createRelativePositionFromTypeIndex } from 'yjs';
 
-/** Adds a CodeMirror editor that is bound to this tab's replica. */
-export function mountTextArea(parent: Element, { text, provider }: Replica): void {
-  const undoManager = new UndoManager(text);
-  const state = EditorState.create({
+/** Fills the frame with a CodeMirror editor that is bound to the provider's document. */
+export function mountTextArea({ doc, awareness }: WebsocketProvider, cursor: number): EditorView {
+  const text = doc.getText('text');
+
+  // The binding would not publish a cursor until its editor had the focus.
+  const position = createRelativePositionFromTypeIndex(text, cursor);
+  awareness.setLocalStateField('cursor', { anchor: position, head: position });
+
+  return new EditorView({
+    parent: document.body,
     doc: text.toString(),
+    selection: { anchor: cursor },
     extensions: [
-      yCollab(text, provider.awareness, { undoManager }),
+      yCollab(text, awareness),
       // Tab is left unbound so that keyboard users can leave the editor.
       keymap.of([...yUndoManagerKeymap, ...defaultKeymap]),
-      lineNumbers(),
       EditorView.lineWrapping,
-      placeholder('Type here and in another tab.'),
-      EditorView.contentAttributes.of({ 'aria-label': 'Document', spellcheck: 'true' }),
+      placeholder('Type here.'),
+      EditorView.contentAttributes.of({ 'aria-label': 'Document', tabindex: '0' }),
     ],
   });
-  new EditorView({ parent, state });
 }

@@ -1,0 +1,38 @@
+// Each editor has a numbered seat, which gives it a name and a color that no other editor has.
+import type { DoyenNode, Member } from '@doyen/core';
+
+const NAMES = ['Ada', 'Leo', 'Mia', 'Sam', 'Ivy', 'Max', 'Zoe', 'Ben'];
+const VIOLET_HUE = 295;
+const GOLDEN_ANGLE = 137.5;
+
+/** Returns the awareness `user` field that y-codemirror.next expects. */
+export function userAt(seat: number): Record<'name' | 'color' | 'colorLight', string> {
+  const hue = VIOLET_HUE - seat * GOLDEN_ANGLE;
+  return {
+    name: NAMES[seat] ?? `Guest ${seat + 1}`,
+    // At these lightnesses, every hue contrasts with the page.
+    color: `light-dark(oklch(47% 0.15 ${hue}), oklch(78% 0.12 ${hue}))`,
+    colorLight: `oklch(65% 0.16 ${hue} / 28%)`,
+  };
+}
+
+function seatOf({ meta }: Member): number | undefined {
+  return typeof meta === 'number' ? meta : undefined;
+}
+
+/** Returns the first seat from `wanted` on that no older member has. */
+export function freeSeat(node: DoyenNode, wanted: number): number {
+  const byAge = [...node.members].sort((a, b) => a.startedAt - b.startedAt);
+  const rank = byAge.findIndex(({ id }) => id === node.id);
+  const taken = byAge.slice(0, Math.max(rank, 0)).map(seatOf);
+
+  // Left editors have even seats and right ones have odd seats, so a page's two never compete.
+  let seat = wanted;
+  while (taken.includes(seat)) seat += 2;
+  return seat;
+}
+
+export function nameOfMember(member: Member): string {
+  const seat = seatOf(member);
+  return seat === undefined ? 'A newcomer' : userAt(seat).name;
+}
