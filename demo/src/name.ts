@@ -23,14 +23,6 @@ export function initialsOf(id: string): string {
     .join('');
 }
 
-/** Returns a member's color. It is visible in both themes but lacks the contrast for text. */
-export function colorOf(id: string): string {
-  // Not rounded: y-codemirror.next takes two cursors of one color for the same, and mixes up their
-  // names.
-  const hue = (hashOf(`${id} hue`) / 2 ** 32) * 360;
-  return `hsl(${hue} 65% 55%)`;
-}
-
 /** Returns an epoch's color. Consecutive epochs get distant hues. */
 export function colorOfEpoch(epoch: number): string {
   const goldenAngle = 137.5;
