@@ -13,8 +13,8 @@ await succeed('pnpm pack', pnpm(args, { limitMs: LIMIT_MS, quiet: true }));
 
 const files = readdirSync(destination);
 const uses = {
-  'a job, or one socket for all tabs': packagesOf('core'),
-  'a room': packagesOf('room'),
+  'a job or a socket among tabs': packagesOf('core'),
+  'devices, or a room': packagesOf('room'),
   Yjs: packagesOf('yjs'),
   'everything, including React': files.map(nameOf),
 };

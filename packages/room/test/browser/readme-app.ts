@@ -10,7 +10,7 @@ const stubs = {
   async fetch(): Promise<Response> {
     const isFirst = app.work.length === 0;
     record(isFirst ? 'failed' : 'checked');
-    return isFirst ? new Response('Unavailable', { status: 503 }) : Response.json([]);
+    return Response.json([], { status: isFirst ? 503 : 200 });
   },
 };
 
