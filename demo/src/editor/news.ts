@@ -2,6 +2,8 @@ import type { Pair } from './pair.ts';
 import { nameOfMember } from './seat.ts';
 
 const KEEP_TYPING = 'Keep typing. Your edits merge when the socket is back.';
+/** A leader closes its old socket a second after it reconnects, and may reconnect twice. */
+const BRIEF_OVERLAP_MS = 4_000;
 
 /** Says what has just happened, and what to look at or try next. */
 export function newsOf(pair: Pair): [headline: string, detail: string] {
@@ -22,10 +24,7 @@ export function newsOf(pair: Pair): [headline: string, detail: string] {
   const [headline, detail] = outcomeOf(incident, name);
   if ((server.report?.sockets ?? 0) <= 1) return [headline, detail];
 
-  // Awareness travels through the server, so it also lists editors that WebRTC cannot reach.
-  const isSplit =
-    pair.others.length === 0 &&
-    editors.some(({ provider }) => provider.awareness.getStates().size >= 2 * pair.panes.length);
+  const isSplit = pair.others.length === 0 && pair.overlapMs > BRIEF_OVERLAP_MS;
   if (isSplit) return [headline, 'Browsers that cannot reach each other have one socket each.'];
   return [headline, 'Sockets overlap briefly when an editor comes or goes.'];
 }

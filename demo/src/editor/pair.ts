@@ -12,10 +12,12 @@ export class Pair {
   /** Includes closed editors, which stay in the roster until their exit is noticed. */
   readonly #ownIds = new Set<string>();
   #lastLeader: Member | undefined;
+  #overlapSince: number | null = null;
 
   constructor(room: string, draw: () => void) {
     const onChange = () => {
       this.#noteIncident();
+      this.#noteOverlap();
       draw();
     };
 
@@ -59,6 +61,11 @@ export class Pair {
     return this.server.status === 'running' && this.editors.some(({ provider }) => provider.synced);
   }
 
+  /** How long the server has had more than one socket. */
+  get overlapMs(): number {
+    return this.#overlapSince === null ? 0 : performance.now() - this.#overlapSince;
+  }
+
   /** Requires both editors, or a double click would leave nothing to type in. */
   get canCloseLeader(): boolean {
     return this.leader !== undefined && this.panes.every(({ editor }) => editor);
@@ -95,6 +102,11 @@ export class Pair {
     const hadFocus = pane.element.contains(document.activeElement);
     pane.close();
     if (hadFocus) this.editors[0]?.view.focus();
+  }
+
+  #noteOverlap(): void {
+    if ((this.server.report?.sockets ?? 0) > 1) this.#overlapSince ??= performance.now();
+    else this.#overlapSince = null;
   }
 
   /** Watches for the effects of faults, so that it also notices those that another tab caused. */
