@@ -7,6 +7,8 @@ export interface Draft {
   /** The document as a Yjs update, with one character for each byte. */
   readonly content?: string;
   readonly cursor?: number;
+  /** The IDs of the nodes that this editor has had. */
+  readonly formerIds?: readonly string[];
 }
 
 const SAMPLE = 'Picnic list\nFresh bread\nLemonade\nA big blanket';

@@ -28,17 +28,18 @@ globalThis.openEditor = async (room, draft, onChange) => {
   const { node, provider } = await connect(room, doc);
   const view = mountTextArea(provider, cursorOf(draft));
 
+  const { formerIds = [] } = draft;
   let seat: number;
   const takeSeat = (next: number) => {
     seat = next;
     node.setMeta(seat);
     provider.awareness.setLocalStateField('user', userAt(seat));
   };
-  takeSeat(freeSeat(node, draft.seat));
+  takeSeat(freeSeat(node, draft.seat, formerIds));
 
   for (const type of ['memberjoin', 'memberupdate', 'memberleave'] as const) {
     node.addEventListener(type, () => {
-      const free = freeSeat(node, seat);
+      const free = freeSeat(node, seat, formerIds);
       if (free !== seat) takeSeat(free);
       onChange();
     });
@@ -57,7 +58,12 @@ globalThis.openEditor = async (room, draft, onChange) => {
     provider,
     view,
     seat: () => seat,
-    draft: () => ({ seat, content: contentOf(doc), cursor: view.state.selection.main.head }),
+    draft: () => ({
+      seat,
+      content: contentOf(doc),
+      cursor: view.state.selection.main.head,
+      formerIds: [...formerIds, node.id],
+    }),
     askToClose: (id) => closeRequests.send(id, new Uint8Array()),
     onAskedToClose: (listener) => closeRequests.addEventListener('message', listener),
   };

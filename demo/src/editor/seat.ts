@@ -20,9 +20,14 @@ function seatOf({ meta }: Member): number | undefined {
   return typeof meta === 'number' ? meta : undefined;
 }
 
-/** Returns the first seat from `wanted` on that no older member has. */
-export function freeSeat(node: DoyenNode, wanted: number): number {
-  const byAge = [...node.members].sort((a, b) => a.startedAt - b.startedAt);
+/**
+ * Returns the first seat from `wanted` on that no older member has. The editor's former nodes do
+ * not count: without Web Locks, one whose goodbye was lost stays in the roster for a while.
+ */
+export function freeSeat(node: DoyenNode, wanted: number, formerIds: readonly string[]): number {
+  const byAge = node.members
+    .filter(({ id }) => !formerIds.includes(id))
+    .sort((a, b) => a.startedAt - b.startedAt);
   const rank = byAge.findIndex(({ id }) => id === node.id);
   const taken = byAge.slice(0, Math.max(rank, 0)).map(seatOf);
 
