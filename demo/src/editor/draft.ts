@@ -7,7 +7,7 @@ export interface Draft {
   /** The document as a Yjs update, with one character for each byte. */
   readonly content?: string;
   readonly cursor?: number;
-  /** The IDs of the nodes that this editor has had. */
+  /** The IDs of this editor's most recent nodes. */
   readonly formerIds?: readonly string[];
 }
 

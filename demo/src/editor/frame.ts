@@ -7,6 +7,9 @@ import { contentOf, cursorOf, type Draft, documentOf } from './draft.ts';
 import { freeSeat, userAt } from './seat.ts';
 import { mountTextArea } from './text-area.ts';
 
+/** Older nodes have left the roster, however quickly the editor closes and reopens. */
+const MAX_FORMER_IDS = 16;
+
 export interface Editor {
   readonly node: DoyenNode;
   readonly provider: WebsocketProvider;
@@ -62,7 +65,7 @@ globalThis.openEditor = async (room, draft, onChange) => {
       seat,
       content: contentOf(doc),
       cursor: view.state.selection.main.head,
-      formerIds: [...formerIds, node.id],
+      formerIds: [...formerIds, node.id].slice(-MAX_FORMER_IDS),
     }),
     askToClose: (id) => closeRequests.send(id, new Uint8Array()),
     onAskedToClose: (listener) => closeRequests.addEventListener('message', listener),
