@@ -93,8 +93,8 @@ async function expectRefusal(page: Page, url: string, why: string): Promise<void
   const sockets: string[] = [];
   page.on('websocket', (socket) => sockets.push(socket.url()));
   await page.goto(url);
-  await expect(page.getByRole('status')).toHaveText('This tab could not join.');
-  await expect(page.locator('#hint')).toContainText(why);
+  await expect(page.getByRole('status')).toContainText('This tab could not join.');
+  await expect(page.locator('#hint, #detail')).toContainText(why);
   await expectAccessible(page);
   expect(sockets).toEqual([]);
 }

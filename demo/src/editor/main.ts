@@ -17,7 +17,8 @@ addEventListener('hashchange', () => location.reload());
 try {
   start(nameIn(new URL(location.href)));
 } catch (error) {
-  setText(byId('headline'), explain(error));
+  setText(byId('headline'), 'This tab could not join.');
+  setText(byId('detail'), explain(error));
 }
 
 function start(room: string): void {
