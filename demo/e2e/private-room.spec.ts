@@ -93,7 +93,10 @@ async function expectRefusal(page: Page, url: string, why: string): Promise<void
   const sockets: string[] = [];
   page.on('websocket', (socket) => sockets.push(socket.url()));
   await page.goto(url);
-  await expect(page.getByRole('status')).toContainText('This tab could not join.');
+  // The editor's status holds both a headline and the reason.
+  const status = page.getByRole('status');
+  const headline = status.or(status.locator('#headline')).last();
+  await expect(headline).toHaveText('This tab could not join.');
   await expect(page.locator('#hint, #detail')).toContainText(why);
   await expectAccessible(page);
   expect(sockets).toEqual([]);
