@@ -201,6 +201,18 @@ describe('two leases', () => {
     expect(sim.now - at).toBeLessThan(4500);
   });
 
+  it('Q6e: never overlap if a reelected leader is cut off before its claim arrives', async () => {
+    const sim = await led();
+    for (const id of ['n2', 'n3']) sim.node(id).leadership.setCandidacy(false);
+    await settle(sim, sim.node('n1').leadership.resign());
+    await sim.runUntil(() => leaderOf(sim) === 'n1');
+
+    cutOff(sim);
+    for (const id of ['n2', 'n3']) sim.node(id).leadership.setCandidacy(true);
+    await runWatched(sim, 12_000);
+    expect(isLed(sim, ['n2', 'n3'])).toBe(true);
+  });
+
   it('Q6: never overlap when a voter switches sides of a partition', async () => {
     for (let seed = 1; seed <= 5; seed += 1) {
       const sim = await led({ seed });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { asMessage } from '../../src/engines/mesh/machine/wire/message.ts';
+import type { MemberRecord } from '../../src/engines/mesh/machine/wire/record.ts';
 import { votingOf } from '../../src/engines/mesh/voters.ts';
 import { claim, deliver, record } from '../machine/bench.ts';
 import { ack, ask, beat, CONFIG, PollingStation, SHE, vote } from './polling-station.ts';
@@ -79,6 +80,48 @@ describe('a follower', () => {
     expect(denials(6)).toEqual(['sticky', null]);
     station.run(1);
     expect(denials(6)).toEqual([null, 'voted']);
+  });
+});
+
+describe('a follower whose leader of epoch 5 has won epoch 6', () => {
+  /** The heartbeat of epoch 6 has arrived, but its claim has not. */
+  function follower(): PollingStation {
+    const station = new PollingStation();
+    station.hear(beat(5));
+    deliver(station.machine, 'you', claim(5), station.now);
+    station.hear(beat(6));
+    station.replies('ack');
+    return station;
+  }
+
+  function hearRecord(station: PollingStation, patch: Partial<MemberRecord>): void {
+    const message = asMessage(record({ claimed: 5, incarnation: 3, ...patch }));
+    deliver(station.machine, 'you', message, station.now);
+  }
+
+  function denialOfRival(station: PollingStation) {
+    station.hear(ask(7, { candidate: { ...SHE, instance: 'she-1' } }), 'she');
+    return station.replies('vote')[0]?.denial;
+  }
+
+  it.each([
+    ['a step-down from epoch 5', 'sticky', { yielded: 5 }],
+    ['a step-down from epoch 6', null, { yielded: 6 }],
+    ['a leave', null, { yielded: 5, status: 'left' }],
+  ] as const)('Q6e: after %s, its denial of a rival is %s', (_, denial, patch) => {
+    const station = follower();
+    hearRecord(station, patch);
+    expect(denialOfRival(station)).toBe(denial);
+  });
+
+  it('Q6e: it keeps its promise if the old step-down arrives while its store fails', () => {
+    const station = follower();
+    const { machine, now } = station;
+
+    machine.input(now, () => votingOf(machine).storageFailed());
+    hearRecord(station, { yielded: 5 });
+    machine.input(now, () => votingOf(machine).stored(station.writeCount + 1));
+    expect(denialOfRival(station)).toBe('sticky');
   });
 });
 

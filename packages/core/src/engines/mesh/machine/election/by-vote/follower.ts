@@ -2,6 +2,12 @@ import type { Context } from '../../context.ts';
 import type { RequestVoteMessage } from './ballot-message.ts';
 import type { QuorumSettings } from './settings.ts';
 
+/** The same instance can lead twice in a row, so only the epoch tells its terms apart. */
+export interface TermId {
+  readonly epoch: number;
+  readonly instance: string;
+}
+
 /**
  * Tracks the leader's lease and the election timeout. After a heartbeat, a follower denies votes to
  * other candidates for `stickyMs` (Q4, Q6; Ongaro's dissertation, section 4.2.3). Unlike in Raft,
@@ -14,7 +20,7 @@ export class FollowerRole {
    * Whether this voter has denied a candidate with older evidence since the last heartbeat (Q3).
    */
   hasNewerEvidence = false;
-  #leader: string | null = null;
+  #term: TermId | null = null;
   #stickyUntil = -Infinity;
   /** The earliest time at which the top-ranked voter may campaign. */
   #openAt = -Infinity;
@@ -28,18 +34,21 @@ export class FollowerRole {
     this.#jitter = context.options.random();
   }
 
-  /** The instance that sent the last heartbeat, or `null` once it has released its lease. */
-  get leader(): string | null {
-    return this.#leader;
+  /** The term of the last heartbeat, or `null` once its leader has released the lease. */
+  get term(): TermId | null {
+    return this.#term;
+  }
+
+  follows({ epoch, instance }: TermId): boolean {
+    return epoch === this.#term?.epoch && instance === this.#term.instance;
   }
 
   /**
-   * Restarts the lease and election timeout. `leader` is `null` if unknown, as after a restart
-   * (Q6).
+   * Restarts the lease and election timeout. `term` is `null` if unknown, as after a restart (Q6).
    */
-  renewLease(leader: string | null): void {
+  renewLease(term: TermId | null): void {
     const { stickyMs, electionTimeoutMs } = this.#settings;
-    this.#leader = leader;
+    this.#term = term;
     this.#stickyUntil = this.#context.now + stickyMs;
     this.open(electionTimeoutMs[0]);
     this.#failures = 0;
@@ -47,9 +56,8 @@ export class FollowerRole {
   }
 
   /** Ends the lease early because its holder released it. */
-  released(leader: string): void {
-    if (leader !== this.#leader) return;
-    this.#leader = null;
+  released(): void {
+    this.#term = null;
     this.#stickyUntil = -Infinity;
     this.open();
   }
@@ -88,17 +96,14 @@ export class FollowerRole {
     return this.#openAt + rank * stepMs + this.#jitter * randomMs;
   }
 
-  /**
-   * Returns the denial that a running lease requires, or `null`. `reached` is this voter's epoch.
-   */
-  leaseDenial(
-    { candidate, permit }: RequestVoteMessage,
-    reached: number,
-  ): 'sticky' | 'silent' | null {
-    const { now } = this.#context;
-    const isPermitted = permit?.epoch === reached && permit.instance === this.#leader;
-    if (isPermitted || candidate.instance === this.#leader || now >= this.#stickyUntil) return null;
-    return this.#leader === null ? 'silent' : 'sticky';
+  /** Returns the denial that a running lease requires, or `null`. */
+  leaseDenial({ candidate, permit }: RequestVoteMessage): 'sticky' | 'silent' | null {
+    if (this.#context.now >= this.#stickyUntil) return null;
+    if (!this.#term) return 'silent';
+
+    // A leader gives up its lease before it issues a permit, and before it campaigns again.
+    const isPermitted = permit !== null && this.follows(permit);
+    return isPermitted || candidate.instance === this.#term.instance ? null : 'sticky';
   }
 }
 
