@@ -158,6 +158,19 @@ describe('a leader', () => {
     expect(leads(station)).toBe(false);
   });
 
+  it('Q6f: the answer to a late heartbeat of its previous term does not renew the lease', () => {
+    const station = leader();
+    station.run(1000);
+    const { round } = station.until('heartbeat');
+
+    const voter = new PollingStation({ epoch: 5, config: { ...CONFIG, epoch: 5 } });
+    voter.hear(beat(4, { round }));
+    station.hear({ ...voter.until('ack'), voter: SHE }, 'she');
+
+    station.run(1400);
+    expect(leads(station)).toBe(false);
+  });
+
   it('Q6, Q9: after a voter change, the lease requires an acknowledgment of the new config', () => {
     const station = leader();
     expect(leads(station)).toBe(true);

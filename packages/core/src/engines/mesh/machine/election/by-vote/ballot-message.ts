@@ -75,6 +75,7 @@ export interface AckMessage {
   readonly group: string;
   /** The voter's current epoch. The leader steps down if it is higher than its own. */
   readonly epoch: number;
+  /** The heartbeat's round, or 0 if that heartbeat was from an earlier epoch. */
   readonly round: number;
   readonly voter: Voter;
   /** The config that the voter has stored. */
