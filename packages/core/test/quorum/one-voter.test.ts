@@ -65,6 +65,25 @@ describe('a campaigning voter', () => {
 });
 
 describe('a follower', () => {
+  it('Q10c: after a restart, it accepts an offer once it has had a heartbeat, without a violation', () => {
+    const station = new PollingStation();
+    deliver(station.machine, 'you', claim(4), station.now);
+    station.hear({ type: 'transfer', epoch: 4 });
+    expect(station.violations()).toEqual([]);
+
+    station.hear(beat(4));
+    station.hear({ type: 'transfer', epoch: 4 });
+    expect(station.replies('request-vote')[0]?.permit).toEqual({ epoch: 4, instance: 'you-1' });
+  });
+
+  it('Q10d: it ignores an offer once it knows that the same leader has a later term', () => {
+    const station = new PollingStation();
+    station.hear(beat(5));
+    deliver(station.machine, 'you', claim(6), station.now);
+    station.hear({ type: 'transfer', epoch: 5 });
+    expect(station.replies('request-vote')).toEqual([]);
+  });
+
   it('Q4: it votes only for its current leader during the sticky window', () => {
     const station = new PollingStation();
     station.hear(beat(5));
