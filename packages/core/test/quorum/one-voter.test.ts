@@ -54,6 +54,33 @@ describe('a campaigning voter', () => {
     expect(station.now - heardAt).toBeLessThanOrEqual(3300);
   });
 
+  it.each([
+    { preVote: false, waitMs: 3500 },
+    { preVote: true, waitMs: 0 },
+  ])('Q5c: with preVote: $preVote, a vote delays it by $waitMs ms', ({ preVote, waitMs }) => {
+    const station = new PollingStation({}, { preVote });
+    station.hear(beat(5));
+    deliver(station.machine, 'you', claim(5), station.now);
+
+    // In a transfer, the leader's step-down follows the request of its target.
+    const permit = { epoch: 5, instance: 'you-1' };
+    station.hear(ask(6, { candidate: { ...SHE, instance: 'she-1' }, permit }), 'she');
+    const stepDown = asMessage(record({ claimed: 5, yielded: 5, incarnation: 3 }));
+    deliver(station.machine, 'you', stepDown, station.now);
+
+    const votedAt = station.now;
+    station.until('request-vote');
+    expect(station.now - votedAt).toBeGreaterThanOrEqual(waitMs);
+    expect(station.now - votedAt).toBeLessThanOrEqual(waitMs + 300);
+  });
+
+  it("Q5c, Q6e: repeating its vote after the winner's heartbeat does not end its promise", () => {
+    const station = new PollingStation({}, { preVote: false });
+    for (const message of [ask(5), beat(5), ask(5)]) station.hear(message);
+    station.hear(ask(6, { candidate: { ...SHE, instance: 'she-1' } }), 'she');
+    expect(station.replies('vote').map(({ denial }) => denial)).toEqual([null, null, 'sticky']);
+  });
+
   it('Q5: a heartbeat ends its campaign and makes it a follower', () => {
     const station = new PollingStation();
     const { epoch } = station.until('request-vote');

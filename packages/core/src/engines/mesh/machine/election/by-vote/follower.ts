@@ -80,6 +80,21 @@ export class FollowerRole {
     this.#openAt = Math.max(this.#openAt, this.#context.now + delayMs);
   }
 
+  /**
+   * Restarts the election timeout after granting a vote (Q5c; Raft, section 5.2). A campaign before
+   * the winner's first heartbeat would depose it. A pre-vote does no such harm, so with pre-vote the
+   * wait would only delay the next failover if the winner left.
+   */
+  voted(epoch: number): void {
+    const { preVote, electionTimeoutMs } = this.#settings;
+    if (preVote) return;
+
+    // If this voter still followed the previous term, the news of its end would cancel the wait. A
+    // repeated request can arrive after the winner's own heartbeat, whose promise must stand.
+    if (this.#term && this.#term.epoch < epoch) this.released();
+    this.defer(electionTimeoutMs[0]);
+  }
+
   /** Backs off after a failed campaign. */
   failed(): void {
     this.#failures += 1;

@@ -54,7 +54,8 @@ export interface QuorumOptions<Evidence = unknown> {
   readonly maxBackoffMs?: number;
   /**
    * Whether a voter checks that it could win before it campaigns (Raft's pre-vote). This keeps a
-   * reconnecting voter from deposing a healthy leader.
+   * reconnecting voter from deposing a healthy leader. Without it, a voter that can send but not
+   * receive can also delay a failover by about 20 s, because the others keep voting for it.
    * @defaultValue true
    */
   readonly preVote?: boolean;

@@ -1,0 +1,38 @@
+import { describe, expect, it } from 'vitest';
+import { isLed, leaderOf, led } from '../../../../test-support/simulated-cluster.ts';
+import { quorum } from '../../src/engines/mesh/quorum.ts';
+
+const VOTERS = ['n1', 'n2', 'n3'];
+
+describe('without pre-vote', () => {
+  it.each([75, 155])('Q5c: a crashed leader is replaced at a latency of %d ms', async (ms) => {
+    for (let seed = 1; seed <= 10; seed += 1) {
+      const sim = await led({ seed, vote: { preVote: false } });
+      sim.net.latency([ms - 25, ms + 25]);
+      sim.crash(leaderOf(sim) as string);
+      expect(await sim.runUntil(() => isLed(sim))).toBeLessThan(10_000);
+    }
+  });
+
+  it('Q3c: a non-candidate that alone has the newest evidence leads', async () => {
+    const nodes = VOTERS.map((id) => {
+      const options = { voters: VOTERS, preVote: false, evidence: () => (id === 'n2' ? 0 : 1) };
+      return { id, candidate: id !== 'n3', election: () => quorum(options) };
+    });
+    const sim = await led({ nodes });
+
+    sim.crash('n1');
+    expect(await sim.runUntil(() => leaderOf(sim) === 'n3')).toBeLessThan(5000);
+  });
+
+  it('Q5c: a voter that can send but not receive delays a failover by about 20 s', async () => {
+    const voters = [...VOTERS, 'n4', 'n5'];
+    for (let seed = 1; seed <= 3; seed += 1) {
+      const sim = await led({ seed, vote: { voters, preVote: false } });
+      const rest = ['n3', 'n4', 'n5'];
+      for (const id of rest) sim.net.cut(id, 'n2', { oneWay: true });
+      sim.crash('n1');
+      expect(await sim.runUntil(() => isLed(sim, rest))).toBeLessThan(27_000);
+    }
+  });
+});
