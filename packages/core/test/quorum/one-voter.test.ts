@@ -25,6 +25,14 @@ describe('a campaigning voter', () => {
     expect(station.replies('request-vote')).not.toEqual([]);
   });
 
+  it('Q4c: a pre-vote that it wins after voting for a rival starts no campaign', () => {
+    const station = new PollingStation();
+    const { epoch } = station.until('request-vote');
+    station.hear(ask(epoch));
+    station.hear(vote(epoch, { isPreVote: true, voter: SHE }), 'she');
+    expect(station.replies('request-vote')).toEqual([]);
+  });
+
   it('Q5: it backs off until it hears from a leader', () => {
     const station = new PollingStation();
     const asked = (ms: number) => {

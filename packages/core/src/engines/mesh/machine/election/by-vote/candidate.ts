@@ -78,12 +78,16 @@ export class CandidateRole {
   #pollCampaign(campaign: Campaign, now: number): void {
     const { view, messages, durable, asFollower } = this.#parts;
     const { request, tally } = campaign;
-    if (request.isPreVote && tally === 'won') {
+
+    // A pre-vote asks about one epoch. Once this voter has entered it, for example by voting for a
+    // rival, winning would start a campaign for the next epoch and depose that rival (Q4c).
+    const isOutdated = request.isPreVote && durable.reached >= request.epoch;
+    if (request.isPreVote && tally === 'won' && !isOutdated) {
       this.#requestVotes(false);
       return;
     }
 
-    if (tally === 'lost' || now >= campaign.until) {
+    if (isOutdated || tally === 'lost' || now >= campaign.until) {
       this.#campaign = null;
       durable.stepDown();
       asFollower.failed();
