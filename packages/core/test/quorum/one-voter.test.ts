@@ -180,6 +180,27 @@ describe('a follower whose leader of epoch 5 has won epoch 6', () => {
 });
 
 describe('a leader', () => {
+  it('Q5d: the backoff from before its term does not delay its next campaign', () => {
+    const station = new PollingStation({}, { maxBackoffMs: 4000 });
+    station.run(60_000);
+    station.replies('request-vote');
+    station.win();
+
+    // The lease runs out, and then the election timeout.
+    station.run(2400 + 3800 + 800);
+    expect(station.replies('request-vote')).not.toEqual([]);
+  });
+
+  it('Q3c: a denial from before its term does not make it a last resort afterward', () => {
+    const station = new PollingStation({}, { evidence: () => 1 });
+    station.hear(ask(5, { isPreVote: true, evidence: '0' }));
+    station.win('1');
+
+    station.machine.input(station.now, ({ election }) => election.setIneligible('unwilling', true));
+    station.run(10_000);
+    expect(station.replies('request-vote')).toEqual([]);
+  });
+
   it('Q4: it denies all vote requests while its lease may be valid', () => {
     const station = leader();
     const config = { ...CONFIG, epoch: 5 };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isLed, leaderOf, led } from '../../../../test-support/simulated-cluster.ts';
+import { isLed, knowsAll, leaderOf, led } from '../../../../test-support/simulated-cluster.ts';
 import { quorum } from '../../src/engines/mesh/quorum.ts';
 
 const VOTERS = ['n1', 'n2', 'n3'];
@@ -35,4 +35,16 @@ describe('without pre-vote', () => {
       expect(await sim.runUntil(() => isLed(sim, rest))).toBeLessThan(27_000);
     }
   });
+});
+
+it('Q5d: voters that meet after a silent minute elect a leader without backing off', async () => {
+  for (let seed = 1; seed <= 15; seed += 1) {
+    const sim = await led({ seed, latencyMs: [1, 3] });
+    sim.net.partition(VOTERS.map((id) => [id]));
+    await sim.run(60_000);
+
+    sim.net.heal();
+    await sim.runUntil(() => knowsAll(sim));
+    expect(await sim.runUntil(() => isLed(sim))).toBeLessThan(500);
+  }
 });

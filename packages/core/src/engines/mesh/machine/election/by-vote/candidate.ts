@@ -1,6 +1,6 @@
 import { isDue, wake } from '../../context.ts';
 import { isInGracePeriod } from '../../members/detector.ts';
-import type { Entry } from '../../members/entry.ts';
+import { type Entry, isSuspect } from '../../members/entry.ts';
 import { others } from '../../members/roster.ts';
 import type { View } from '../../members/view.ts';
 import { type Ineligibility, isEligible } from '../eligibility.ts';
@@ -12,6 +12,7 @@ import type { Evidence } from './evidence.ts';
 import type { FollowerRole } from './follower.ts';
 import type { QuorumSettings } from './settings.ts';
 import { TimerProbe } from './timer-probe.ts';
+import { majorityOf } from './voter-config.ts';
 import type { VoterMessages } from './voter-messages.ts';
 import { receiveVote, startCampaign, type VoterState } from './voter-state.ts';
 
@@ -33,6 +34,8 @@ export class CandidateRole {
   readonly #parts: CandidateParts;
   readonly #probe = new TimerProbe();
   #campaign: Campaign | null = null;
+  /** Whether a majority of the voters was reachable at the last poll. */
+  #hadMajority = true;
 
   constructor(parts: CandidateParts) {
     this.#parts = parts;
@@ -58,9 +61,25 @@ export class CandidateRole {
   poll(now: number): void {
     const { voterState, role } = this.#parts.durable;
     if (role === 'voter') this.#probe.poll(this.#parts.view);
+    this.#pollMajority();
+
     if (!voterState || voterState.isStoring || voterState.role === 'leader') return;
     if (this.#campaign) this.#pollCampaign(this.#campaign, now);
     else this.#pollElectionTimeout(voterState);
+  }
+
+  /**
+   * Backoff keeps campaigns from colliding. Those that no majority could hear did not collide, and
+   * their backoff would keep the cluster waiting for seconds after an outage (Q5d).
+   */
+  #pollMajority(): void {
+    const { view, durable, asFollower } = this.#parts;
+    const entries = durable.config?.voters.map(({ id }) => view.alive.get(id)) ?? [];
+    const reachable = entries.filter((entry) => entry && !isSuspect(entry));
+    const hasMajority = reachable.length >= majorityOf(entries.length);
+
+    if (hasMajority && !this.#hadMajority) asFollower.endBackoff();
+    this.#hadMajority = hasMajority;
   }
 
   #pollElectionTimeout(voterState: VoterState): void {

@@ -55,6 +55,16 @@ export class FollowerRole {
     this.hasNewerEvidence = false;
   }
 
+  /**
+   * Forgets the previous term and the election that this voter has just won. A leader receives no
+   * heartbeats, so its backoff and its right to campaign as a last resort would outlast its term.
+   */
+  elected(): void {
+    this.released();
+    this.#failures = 0;
+    this.hasNewerEvidence = false;
+  }
+
   /** Ends the lease early because its holder released it. */
   released(): void {
     this.#term = null;
@@ -100,6 +110,12 @@ export class FollowerRole {
     this.#failures += 1;
     this.#jitter = this.#context.options.random();
     this.open();
+  }
+
+  /** Lets the voters campaign in rank order again, starting now. */
+  endBackoff(): void {
+    this.#failures = 0;
+    this.defer(0);
   }
 
   /** Returns when to campaign, given `rank` voters ahead of this one. */
