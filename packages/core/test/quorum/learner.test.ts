@@ -78,3 +78,22 @@ it('Q14: a voter that lost its storage returns after catching up, and blocks no 
   await sim.run(20_000);
   expect(votersOf(leader)).toBe('n1 n2 n3 n5 n6');
 });
+
+it('Q9d: a learner that catches up at the last moment is not both refused and added', async () => {
+  const outcomes = new Set<string>();
+  for (let caughtUpMs = 8500; caughtUpMs <= 10_000; caughtUpMs += 250) {
+    const { sim, leader, positions } = await start({ n1: 9, n2: 9, n3: 9, n4: 0 });
+    sim.net.latency([240, 240]);
+    const outcome = outcomeOf(leader.voters.add('n4'));
+    await sim.run(caughtUpMs);
+    positions['n4'] = 9;
+    await sim.run(3000);
+    outcomes.add(`${outcome.value}: ${votersOf(leader)}`);
+  }
+
+  expect([...outcomes]).toEqual([
+    'done: n1 n2 n3 n4',
+    'lost: n1 n2 n3 n4',
+    'learner-behind: n1 n2 n3',
+  ]);
+});

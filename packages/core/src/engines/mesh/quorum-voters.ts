@@ -12,6 +12,7 @@ const ADVICE: Partial<Record<ChangeRefusal, string>> = {
     "Its evidence() did not reach the leader's within 10 s. Replicate the state to it, then call voters.add() again.",
   'voters-behind':
     "Voters whose evidence() is behind the leader's would form a majority. Replicate the state to them, then try again.",
+  lost: 'The term ended or the time ran out before a majority had confirmed the change. It may still take effect, so check voters.config.',
 };
 
 /**

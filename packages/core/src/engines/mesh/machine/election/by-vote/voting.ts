@@ -62,5 +62,5 @@ export type ChangeRefusal =
   | 'transfer-pending'
   /** Eight changes are already queued, or there are already 15 voters. */
   | 'too-many'
-  /** The term ended first. Check the config to see whether the change took effect. */
+  /** The term ended or the time ran out. The change may still take effect, so check the config. */
   | 'lost';
