@@ -45,6 +45,30 @@ describe('a slow store', () => {
     expect(transfer.value).toBe('done');
   });
 
+  it('Q10d: a target that hangs until the transfer has failed does not take over', async () => {
+    const sim = await settled({ store: true });
+    sim.pause('n3');
+    const transfer = outcomeOf(sim.node('n1').leadership.transfer('n3'));
+    await sim.run(8000);
+
+    sim.resume('n3');
+    await sim.run(3000);
+    expect([transfer.value, leaderOf(sim)]).toEqual(['transfer-failed', 'n1']);
+  });
+
+  it('Q10d: a target drops the offer if the leader closes during its write', async () => {
+    const sim = await settled({ nodes: 1 });
+    for (const id of ['next', 'target']) {
+      sim.add(id, { store: slowStore(sim, 400) });
+      await sim.run(3000);
+    }
+
+    void sim.node('n1').leadership.transfer('target');
+    await sim.run(100);
+    sim.proof('n1');
+    expect(await nextLeader(sim)).toBe('next');
+  });
+
   it('E4c: a cluster in which every store is slow settles on one leader', async () => {
     const sim = cluster({ nodes: 0 });
     for (const id of ['a', 'b', 'c']) sim.add(id, { store: slowStore(sim, 2500) });
