@@ -43,6 +43,35 @@ describe('when a partition heals', () => {
     expect(follows(sim, winner)).toBe(true);
   });
 
+  it.each([8000, 13_000, 14_000, 15_500])(
+    'E16d: a guest whose connections were stalled for %d ms does not depose the host',
+    async (ms) => {
+      for (let seed = 1; seed <= 3; seed += 1) {
+        const sim = await settled({ seed });
+        // The replies to the last pings that reach the guest wait in its send buffer.
+        for (const id of ['n1', 'n2']) sim.net.stall('n3', id, { maxMessages: 1000 });
+        await sim.run(1000);
+        for (const id of ['n1', 'n2']) sim.net.stall(id, 'n3', { maxMessages: 1000 });
+        await sim.run(ms);
+        expect(sim.node('n3').leadership.isSelf).toBe(true);
+
+        sim.net.heal();
+        await sim.run(5000);
+        expect(follows(sim, 'n1')).toBe(true);
+      }
+    },
+  );
+
+  it('E16d: three members with round trips of 2.4 s still outweigh a lone leader', async () => {
+    const sim = await settled({ nodes: 1, latencyMs: [1200, 1200], joinGraceMs: 10_000 });
+    for (const id of ['n2', 'n3', 'n4']) sim.add(id);
+    await sim.run(30_000);
+    expect(follows(sim, 'n1')).toBe(true);
+
+    await splitAndHeal(sim, ['n1']);
+    expect(follows(sim, 'n2')).toBe(true);
+  });
+
   it('E17: a follower that only missed a failover has not lost a merge', async () => {
     const sim = await settled({ nodes: ['n1', 'n2', 'n3', { id: 'n4', candidate: false }] });
     sim.net.partition([['n4']]);
