@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import { eventsOf, leaderOf, outcomeOf } from '../../../../test-support/simulated-cluster.ts';
 import { Peer } from '../../src/engines/tabs/peer.ts';
 import { type SimulateOptions, simulate } from '../../src/testing/index.ts';
 
@@ -109,6 +110,47 @@ describe('tabs in a simulated browser', () => {
     await sim.run(10_000);
     const { leadership } = sim.node(leader);
     expect([leadership.isSelf, leadership.epoch]).toEqual([true, 1]);
+  });
+
+  it("Q10d: a busy tab that reads a closed leader's offer does not depose the successor", async () => {
+    const { sim, leader } = await led({ nodes: 2 });
+    sim.add('busy');
+    await sim.run(1000);
+
+    sim.pause('busy');
+    void sim.node(leader).leadership.transfer('busy');
+    await sim.run(50);
+    sim.crash(leader);
+    await sim.runUntil(() => leaderOf(sim) !== null);
+    const successor = leaderOf(sim) as string;
+    await sim.run(300);
+
+    sim.resume('busy');
+    await sim.run(1000);
+    expect(leaderOf(sim)).toBe(successor);
+    expect(eventsOf(sim, successor, 'fault')).toEqual([]);
+  });
+
+  it('Q10d: a transfer ends with its term, even if the same tab leads again', async () => {
+    const { sim } = await led({ nodes: 1 });
+    sim.add('busy');
+    await sim.run(1000);
+
+    // The target leaves the lock's queue just as it is chosen, so n1 gets the lock again.
+    const { leadership } = sim.node('busy');
+    leadership.setCandidacy(false);
+    const transfer = outcomeOf(sim.node('n1').leadership.transfer('busy'));
+    sim.pause('busy');
+    await sim.run(50);
+    sim.freeze('n1');
+    sim.thaw('n1');
+    await sim.run(300);
+    expect([transfer.value, leaderOf(sim)]).toEqual(['transfer-failed', 'n1']);
+
+    sim.resume('busy');
+    leadership.setCandidacy(true);
+    await sim.run(1000);
+    expect(leaderOf(sim)).toBe('n1');
   });
 
   it('B7: a successor that has just started storing its epoch is not displaced', async () => {

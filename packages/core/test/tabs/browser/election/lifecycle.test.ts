@@ -62,6 +62,22 @@ describe('leader election among hidden, frozen and suspended tabs in Chromium', 
     expect(await one.evaluate(() => page.write())).toBe(`stale ${epoch}`);
   });
 
+  it("Q10d: a tab that reads a closed leader's offer late does not depose the successor", async () => {
+    const { one, two, three } = await cluster.openThree();
+    await three.stop();
+    await one.evaluate(() => void page.transfer('three')?.catch(String));
+    cluster.lose('one');
+    await one.close();
+    const epoch = await cluster.led('two', ['two']);
+
+    // Having read the offer, the tab either steals the lock or lines up for it.
+    three.resume();
+    await three.evaluate(() => page.untilLeadingOrNext());
+    expect(await two.evaluate(() => page.confirm())).toBe(true);
+    expect(await cluster.led('two')).toBe(epoch);
+    expect(cluster.maxLeaders).toBe(1);
+  });
+
   it('B7c: a leader at a breakpoint is replaced, and resumes as a follower', async () => {
     expectedFaults = ['fault leader-stalled'];
     const { one, epoch } = await cluster.openThree();

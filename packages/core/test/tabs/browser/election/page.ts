@@ -145,6 +145,14 @@ async function untilMembers(count: number): Promise<void> {
     await new Promise((resolve) => node?.addEventListener('memberjoin', resolve, { once: true }));
 }
 
+/** Resolves once this tab leads, or some tab has reserved an epoch and waits for the lock. */
+async function untilLeadingOrNext(): Promise<void> {
+  while (!node?.leadership.isSelf) {
+    const { pending = [] } = await navigator.locks.query();
+    if (pending.some(({ name }) => name === `doyen/${cluster}/leader`)) return;
+  }
+}
+
 function wallMs(): number {
   return performance.timeOrigin + performance.now();
 }
@@ -180,6 +188,8 @@ const page = {
   forget,
   tabKey,
   untilMembers,
+  untilLeadingOrNext,
+  confirm: () => term?.confirm().then(() => true, String),
   state: () => node?.state,
   resign: () => node?.leadership.resign(),
   transfer: (to: string) => node?.leadership.transfer(to),
