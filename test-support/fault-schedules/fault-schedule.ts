@@ -88,7 +88,7 @@ class ScheduleBuilder {
     const isMixed = this.#random() < 0.4;
     const nodes = this.#ids.map((id) => `${id}${isMixed ? this.#mark() : ''}`);
     const strategy = this.#random() < 0.2 ? ' strategy=highest-id' : '';
-    const quorum = this.#isVoting ? ` quorum=${this.#ids.join(',')}` : '';
+    const quorum = this.#isVoting ? ` quorum=${this.#ids.join(',')}${quorumOptions(seed)}` : '';
     this.lines.push(
       `start seed=${seed} latency=5-30 jitter=on fence=on${strategy}${quorum} ${nodes.join(' ')}`,
     );
@@ -118,6 +118,13 @@ class ScheduleBuilder {
   /** Ends all faults. */
   calm(): void {
     if (this.#ids.every((id) => this.#states.get(id) === 'ended')) this.restart();
+    // A cluster that is whole and fast again hides an election that needs every voter or a quick
+    // reply. So a quorum also has to lose a minority on a slow network, and then recover again.
+    if (this.#isVoting) {
+      this.candidacy();
+      this.lines.push('settle', `latency ${this.#pick(['50 100', '140 170', '50 400'])}`);
+      this.lines.push(`failover ${this.#pick(['crash', 'pause', 'leave'])}`);
+    }
     this.lines.push('settle');
   }
 
@@ -381,6 +388,13 @@ class ScheduleBuilder {
   #pick<T>(list: readonly T[]): T {
     return list[Math.floor(this.#random() * list.length)] as T;
   }
+}
+
+/** Any four consecutive seeds cover every combination. */
+function quorumOptions(seed: number): string {
+  const preVote = seed % 2 === 0 ? 'off' : 'on';
+  const evidence = seed % 4 < 2 ? 'on' : 'off';
+  return ` preVote=${preVote} evidence=${evidence}`;
 }
 
 type NodeCondition = 'up' | 'ended' | 'paused' | 'frozen';

@@ -10,7 +10,9 @@ import {
   SimulationError,
   simulate,
 } from '../../packages/core/src/testing/simulator/simulate.ts';
+import { isLed, leaderOf } from '../simulated-cluster.ts';
 import { Lineage } from './lineage.ts';
+import { Progress } from './progress.ts';
 import { agrees, perform, strategyOf } from './script.ts';
 
 /**
@@ -18,16 +20,19 @@ import { agrees, perform, strategyOf } from './script.ts';
  *
  * - Nodes: `n1`, `n1@200` (with a `startedAt`), or `n1~-60000` (with wall-clock skew).
  * - `seed=1`, `latency=5-30`, `strategy=highest-id` and `jitter=on`.
- * - `quorum=n1,n2,n3` (the initial voters), optionally with `preVote=off`.
+ * - `quorum=n1,n2,n3` (the initial voters), optionally with `preVote=off` and `evidence=on`.
  * - `engine=tabs`, optionally with `browser=webkit`.
  * - `fence=on`, which makes each leader write to a fenced resource.
  *
  * `write n1` writes with the node's latest token, even if that term has ended. `settle` clears all
- * faults and fails unless the nodes converge in time (`within=5000`). See `perform` for the rest.
+ * faults and fails unless the nodes converge in time (`within=5000`). `failover crash` crashes a
+ * minority of the voters, and fails unless the rest elect a leader. See `perform` for the others.
  */
 export class ScriptRunner {
   readonly sim: Simulation;
   readonly #lineage: Lineage;
+  /** The source of evidence, if the voters have any. */
+  readonly #progress: Progress | undefined;
   /** The initial voters. Empty without a quorum. */
   readonly #initialVoters: readonly string[];
   /** Ids that the script has asked to remove from the voters. */
@@ -48,17 +53,31 @@ export class ScriptRunner {
     this.#initialVoters = values.get('quorum')?.split(',') ?? [];
     const voters = this.#initialVoters;
     const preVote = values.get('preVote') !== 'off';
-    const election = voters.length > 0 ? () => quorum({ voters, rankBy: rank(), preVote }) : rank;
+    const seed = Number(values.get('seed') ?? 1);
+    this.#progress = values.get('evidence') === 'on' ? new Progress(seed) : undefined;
+
+    // The simulator creates an election just before its node, so `started` fills in the owner.
+    let latestOwner = { id: '' };
+    const byVote = () => {
+      const owner = { id: '' };
+      latestOwner = owner;
+      const progress = this.#progress;
+      const evidence = progress && (() => progress.positionOf(owner.id));
+      return quorum({ voters, rankBy: rank(), preVote, ...(evidence && { evidence }) });
+    };
+
+    const election = voters.length > 0 ? byVote : rank;
     const isOfTabs = values.get('engine') === 'tabs';
     this.#lineage = new Lineage(rank());
     this.sim = simulate({
       ...options,
-      seed: Number(values.get('seed') ?? 1),
+      seed,
       nodes: words.filter((word) => !word.includes('=')).map(startOf),
       latencyMs: [low, high],
       jitter: values.get('jitter') === 'on',
       ...(isOfTabs ? { engine: 'tabs', browser: browserOf(values) } : { election }),
       started: (node, sim) => {
+        latestOwner.id = node.id;
         if (voters.length === 0 && !isOfTabs) this.#lineage.follow(node);
         if (values.get('fence') === 'on') startFencedWork(node, sim, this.#terms);
       },
@@ -66,8 +85,11 @@ export class ScriptRunner {
   }
 
   async execute(line: string): Promise<void> {
-    const [verb, within] = line.trim().split(/\s+/);
-    if (verb === 'settle') return this.#settle(Number(within?.split('=')[1] ?? AGREEMENT_MS));
+    const [verb, argument] = line.trim().split(/\s+/);
+    if (verb === 'settle') return this.#settle(Number(argument?.split('=')[1] ?? AGREEMENT_MS));
+    if (verb === 'failover') return this.#failOver(argument ?? 'crash');
+
+    if (verb === 'run') this.#commit();
     await this.#perform(line);
     this.#fail(this.#lineage.violation);
   }
@@ -82,6 +104,31 @@ export class ScriptRunner {
     const { instance } = this.sim.node(id);
     if (on === 'on') this.#nonCandidates.delete(instance);
     else this.#nonCandidates.add(instance);
+  }
+
+  #commit(): void {
+    const leader = this.#progress && leaderOf(this.sim, this.sim.awake);
+    if (leader) this.#progress?.commit(this.sim.node(leader));
+  }
+
+  /**
+   * Applies a command to the largest minority of the voters, starting with the leader. The others
+   * must elect a leader while those are still down, on the network as it is (Q3c, Q5).
+   */
+  async #failOver(verb: string): Promise<void> {
+    const { sim } = this;
+    await sim.runUntil(() => isLed(sim), { withinMs: AGREEMENT_MS });
+    this.#commit();
+
+    const leader = leaderOf(sim) as string;
+    const voters = sim.node(leader).voters.config?.voters.map(({ id }) => id) ?? [];
+    const survivors = [...new Set([leader, ...voters])].filter((id) => sim.running.includes(id));
+    while (survivors.length - 1 > voters.length / 2) {
+      await this.execute(`${verb} ${survivors.shift()}`);
+    }
+
+    await this.#ensureCandidate(survivors);
+    await sim.runUntil(() => isLed(sim, survivors), { withinMs: AGREEMENT_MS });
   }
 
   /** Writes to the fence like an application that does not check whether its term is valid. */
@@ -102,6 +149,8 @@ export class ScriptRunner {
     await this.#ensureCandidate();
     const isAgreed = () => agrees(sim) && isFullyConnected(sim);
     await sim.runUntil(isAgreed, { withinMs });
+    // Until the others have caught up, a non-candidate may lead, and no voter can be added back.
+    this.#progress?.catchUp(sim.ids);
     await sim.run(INELIGIBLE_MS);
     // No fault may cost the cluster a voter (Q12b).
     const voters = this.#initialVoters.filter((id) => !this.#removedVoters.has(id));
@@ -133,9 +182,9 @@ export class ScriptRunner {
     await sim.run(LEAVE_MS);
   }
 
-  /** Makes a node a candidate when there is none. */
-  async #ensureCandidate(): Promise<void> {
-    const running = this.sim.running.map((id) => this.sim.node(id));
+  /** Makes one of `ids` a candidate when none is. */
+  async #ensureCandidate(ids = this.sim.running): Promise<void> {
+    const running = ids.map((id) => this.sim.node(id));
     const nodes = running.filter(
       (node) => this.#initialVoters.length === 0 || node.voters.role === 'voter',
     );
