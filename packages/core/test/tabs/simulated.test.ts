@@ -68,6 +68,27 @@ describe('tabs in a simulated browser', () => {
     expect(events.filter(({ type }) => type === 'fault')).toEqual([]);
   });
 
+  it('B7: an attempt to replace one hung leader does not delay replacing the next', async () => {
+    const { sim } = await led({ nodes: 1 });
+    for (const id of ['n2', 'n3', 'n4', 'n5']) {
+      sim.add(id);
+      await sim.run(100);
+    }
+
+    // The youngest tab has the longest backoff.
+    for (const id of ['n1', 'n2', 'n3', 'n4']) sim.pause(id);
+    await sim.runUntil(() => leaderOf(sim) === 'n5');
+    for (const id of ['n2', 'n3', 'n4']) sim.crash(id);
+    sim.resume('n1');
+    await sim.run(200);
+    void sim.node('n5').leadership.resign();
+    await sim.run(200);
+    expect(leaderOf(sim)).toBe('n1');
+
+    sim.pause('n1');
+    expect(await sim.runUntil(() => leaderOf(sim) === 'n5')).toBeLessThan(4000);
+  });
+
   it('B7: a leader that just stalled reports no fault when another tab takes the lock', async () => {
     const { sim, leader } = await led({ nodes: 2 });
     sim.pause(leader);
