@@ -1,5 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { isLed, knowsAll, leaderOf, led } from '../../../../test-support/simulated-cluster.ts';
+import {
+  isLed,
+  knowsAll,
+  leaderOf,
+  led,
+  settle,
+} from '../../../../test-support/simulated-cluster.ts';
 import { quorum } from '../../src/engines/mesh/quorum.ts';
 
 const VOTERS = ['n1', 'n2', 'n3'];
@@ -47,4 +53,19 @@ it('Q5d: voters that meet after a silent minute elect a leader without backing o
     await sim.runUntil(() => knowsAll(sim));
     expect(await sim.runUntil(() => isLed(sim))).toBeLessThan(500);
   }
+});
+
+it('Q0b: a sole founder that restarts empty with the current voters founds no second cluster', async () => {
+  const sim = await led({ nodes: VOTERS, vote: { voters: ['n1'] } });
+  for (const id of ['n2', 'n3']) await settle(sim, sim.node('n1').voters.add(id));
+
+  sim.net.partition([['n1']]);
+  sim.restart('n1', { amnesia: true });
+  sim.crash('n1');
+  const founder = sim.add('n1', { election: () => quorum({ voters: VOTERS }) });
+  await sim.run(30_000);
+  expect(founder.leadership.epoch).toBe(0);
+
+  sim.net.heal();
+  await sim.runUntil(() => founder.voters.role === 'voter' && isLed(sim));
 });

@@ -24,7 +24,8 @@ export interface QuorumOptions<Evidence = unknown> {
    */
   readonly compareEvidence?: (a: Evidence, b: Evidence) => number;
   /**
-   * How long a voter denies votes to other candidates after a heartbeat or a restart.
+   * How long a voter denies votes to other candidates after a heartbeat or a restart. It must be
+   * the same on every voter, because the leader computes its lease from its own value.
    * @defaultValue 3000
    */
   readonly stickyMs?: number;
