@@ -147,6 +147,24 @@ describe.each([1, 2, 3])('seed %i', (seed) => {
     expect(runs()).toBe(500);
   });
 
+  it.each([3000, 20_000])(
+    'E21a: a merge does not prolong a handover that is waiting for a call of %i ms',
+    async (callMs) => {
+      const { sim, db } = await splitService();
+      const running = watch(db('n2').work(callMs));
+      await sim.run(500);
+
+      sim.node('n1').leadership.setCandidacy(false);
+      sim.net.heal();
+      await sim.runUntil(() => running() !== 'pending');
+      expect(sim.node('n1').leadership.epoch).toBe(3);
+
+      const next = watch(db('n2').work(0));
+      await sim.run(2000);
+      expect(next()).toBe('done');
+    },
+  );
+
   it('E21: a long call is interrupted so that the merge can finish', async () => {
     const { sim, db } = await splitService();
     const outcome = watch(db('n2').work(20_000));
