@@ -50,7 +50,7 @@ interface Interruption {
 
 describe.each(Object.entries(SETUPS))('among %s', { timeout: 300_000 }, (_, setup) => {
   it.each(Object.entries(HANDOVERS))(
-    'J3, Q10d: an interrupted %s starts no job beside a healthy one, and ends with one job',
+    'J3g, Q10d: an interrupted %s starts no job beside a healthy one, and ends with one job',
     async (_, handOver) => {
       const stepCount = await countSteps(setup, handOver);
       expect(stepCount).toBeGreaterThan(1);
@@ -82,7 +82,7 @@ function* interruptions(): Generator<Interruption> {
 
 /**
  * How soon after one job another may start beside it. If a member exits during a handover, two
- * others can each take over before they hear of each other (J3e). A busy device hears that much
+ * others can each take over before they hear of each other (J3g). A busy device hears that much
  * later, whereas a tab reads its queued messages before it takes the lock.
  */
 function toleratedMs({ engine }: Setup, { hang, exit }: Interruption): number {
