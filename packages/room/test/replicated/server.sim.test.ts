@@ -22,15 +22,15 @@ function cinema({ hasSignaling = false } = {}) {
     for (const a of unlinked) for (const b of unlinked) if (a < b) sim.net.cut(a, b);
   };
   /** Opens or reloads a page, or deploys the server. */
-  const open = (id: string, { version = 0, hasServer = true } = {}) => {
+  const open = (id: string, { version = 0, hasServer = true, device = id } = {}) => {
     if (sim.ids.includes(id)) sim.restart(id);
     else {
-      sim.add(id, { device: id });
+      sim.add(id, { device });
       connect();
     }
     const node = sim.node(id);
-    const disk = disks[id] ?? new MemoryJournals();
-    disks[id] = disk;
+    const disk = disks[device] ?? new MemoryJournals();
+    disks[device] = disk;
     const delay = () =>
       new Promise<void>((end) => node.engine.platform.timer(end, diskMs[id] ?? 1));
     const journal = (key: string) => disk.open(key, (_, operation) => delay().then(operation));
@@ -233,6 +233,32 @@ it('D20b: offline work does not overturn a confirmed call during an outage', asy
   connect();
   await sim.run(15_000);
   expect([ann.value['A3'], ann.undone, bob.undone]).toEqual(['bob', [], ['A1']]);
+});
+
+it('D20b: a copy that a running page takes over does not outrank a later confirmation', async () => {
+  const { sim, open, connect, ann, bob } = await busyCinema({ hasSignaling: true });
+  sim.net.partition([['bob']]);
+  await bob.buy('B1');
+  sim.pause('bob');
+
+  // A second tab leaves a newer snapshot from the server on Bob's device.
+  const tab = open('tab', { device: 'bob' });
+  sim.net.partition([['bob']]);
+  await tab.buy('B2');
+  await sim.run(3000);
+  sim.crash('tab');
+  await ann.buy('A1');
+
+  sim.resume('bob');
+  await bob.buy('B3');
+  await sim.runUntil(() => 'B2' in bob.value);
+  await bob.buy('A1');
+
+  sim.crash(SERVER_ID);
+  connect();
+  await sim.run(30_000);
+  expect([ann.undone, bob.undone]).toEqual([[], ['A1']]);
+  expect(bob.value).toEqual({ old: 'ann', A1: 'ann', B1: 'bob', B2: 'bob', B3: 'bob' });
 });
 
 it('D20b: a copy whose calls were all rejected does not come back', async () => {
