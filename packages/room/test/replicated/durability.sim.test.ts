@@ -137,6 +137,37 @@ describe('voters', () => {
     expect(await add('n1', 'last')).toBe(4);
   });
 
+  test.each([1, 2, 3, 4])(
+    'R6a: can lose the next store as soon as the last has its role, if the state is quick (%i)',
+    async (seed) => {
+      const { sim, list, add } = await room('quorum', { seed });
+      await add('n1', 'a');
+
+      for (const id of seed % 2 ? [...sim.ids].reverse() : sim.ids) {
+        list(sim.restart(id, { amnesia: true }).id);
+        await sim.runUntil(() => sim.node(id).voters.role === 'voter');
+      }
+
+      expect(await add('n1', 'last')).toBe(2);
+    },
+  );
+
+  test('R6a: take back one that was down during its repair before it has its role', async () => {
+    const { sim, list, add, leader, followers } = await room('quorum');
+    const [first, second] = followers;
+    await add(leader, 'a');
+
+    sim.restart(first, { amnesia: true });
+    await sim.runUntil(() => sim.node(leader).voters.config?.voters.length === 2);
+    sim.crash(first);
+    await sim.run(40_000);
+
+    list(sim.restart(first).id);
+    await sim.runUntil(() => sim.node(first).voters.role === 'voter');
+    list(sim.restart(second, { amnesia: true }).id);
+    expect(await add(leader, 'last')).toBe(2);
+  });
+
   // With seeds 6 and 61, the first call commits in the joint step, so one call would not be enough.
   test.each([1, 2, 6, 61])(
     'R6: can lose the next store once the last has its role and two successful calls (%i)',

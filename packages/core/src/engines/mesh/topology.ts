@@ -15,6 +15,7 @@ export function topologyOf(
       device: platform.device,
       store,
       voterIds: () => voters.config?.voters.map(({ id }) => id) ?? [],
+      returningIds: () => voters.config?.returning ?? [],
       afterRemoval: (wait) => {
         voters.afterRemoval = wait;
       },
