@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { suspicionWindow } from '../../src/engines/mesh/machine/members/suspicion.ts';
+import { decode, encode } from '../../src/engines/mesh/machine/wire/message.ts';
+import { deliver, hello, paired, record } from './bench.ts';
 
 // memberlist, suspicion_test.go: confirmations, expected, elapsed, min, max -> remaining (s).
 it.each([
@@ -25,4 +27,26 @@ it.each([
   [3, 500],
 ])('M16: %d confirmations of 3 shrink 2000 ms to %d ms, not below 500 ms', (n, total) => {
   expect(suspicionWindow(n, 3, 500, 2000)).toBe(total);
+});
+
+it.each([
+  { target: 'healthy', hasClosed: false, accused: [] },
+  { target: 'disconnected', hasClosed: true, accused: ['far'] },
+])('M16: a relay that cannot reach a $target member accuses $accused', ({ hasClosed, accused }) => {
+  const machine = paired();
+  const far = record({ id: 'far', instance: 'far-1', startedAt: 3000 });
+  machine.input(200, (it) => it.linkUp('far'));
+  deliver(machine, 'far', hello({ self: far }), 210);
+  machine.input(220, (it) => it.linkDown('far', hasClosed ? 'closed' : 'failed'));
+  machine.drain();
+
+  const route = { origin: 'you-1', target: 'far-1', sequence: 1, hops: 0 };
+  const payload = encode({ type: 'records', records: [record()] });
+  deliver(machine, 'link', { type: 'relay', ...route, payload }, 230);
+
+  const records = machine
+    .drain()
+    .flatMap((effect) => (effect.type === 'send' ? decode(effect.bytes) : []))
+    .flatMap((message) => (message.type === 'records' ? message.records : []));
+  expect(records.filter(({ status }) => status === 'dead').map(({ id }) => id)).toEqual(accused);
 });

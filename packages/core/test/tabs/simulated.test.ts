@@ -1,5 +1,10 @@
 import { describe, expect, it, vi } from 'vitest';
-import { eventsOf, leaderOf, outcomeOf } from '../../../../test-support/simulated-cluster.ts';
+import {
+  eventsOf,
+  leaderOf,
+  outcomeOf,
+  termOf,
+} from '../../../../test-support/simulated-cluster.ts';
 import { Peer } from '../../src/engines/tabs/peer.ts';
 import { type SimulateOptions, simulate } from '../../src/testing/index.ts';
 
@@ -37,6 +42,32 @@ describe('tabs in a simulated browser', () => {
       const isReplaced = () => sim.awake.some((id) => sim.node(id).leadership.isSelf);
       expect(await sim.runUntil(isReplaced)).toBeLessThan(5000);
     }
+  });
+
+  it('X1c: reports a message from the term just before the current one as stale', async () => {
+    const { sim, leader } = await led({ nodes: 3 });
+    const [successor = '', receiver = ''] = sim.ids.filter((id) => id !== leader);
+    const received: [string, number][] = [];
+    const channel = sim.node(receiver).channel('orders');
+    for (const type of ['message', 'stale'] as const) {
+      channel.addEventListener(type, ({ epoch }) => received.push([type, epoch]));
+    }
+
+    const previous = await termOf(sim, leader);
+    sim.node(receiver).leadership.setCandidacy(false);
+    await sim.run(100);
+    void sim.node(leader).leadership.resign();
+    const current = await termOf(sim, successor);
+    await sim.run(100);
+
+    for (const term of [previous, current]) {
+      term.channel('orders').send(receiver, Uint8Array.of(1));
+      await sim.run(100);
+    }
+    expect(received).toEqual([
+      ['stale', current.epoch - 1],
+      ['message', current.epoch],
+    ]);
   });
 
   it('B5c: a tab leads while its epoch cannot be stored, and stores epochs again afterward', async () => {
