@@ -25,7 +25,8 @@ describe('random schedules', { timeout: 60_000 * SCHEDULES }, () => {
     ['R8: does not replay a call that the other fork ran earlier and forgot', 'rooms-merges', 2002],
     ['R34: keeps the calls of two forks that overwrite one large value', 'rooms-slow', 666121],
   ] as const)('%s', async (_, profile, seed) => {
-    const { history } = await runSchedule(build, profile, seed);
+    // These seeds were found without redelivery, whose messages would make them other schedules.
+    const { history } = await runSchedule(build, profile, seed, { hasRedelivery: false });
     expect(history.violations).toEqual([]);
   });
 

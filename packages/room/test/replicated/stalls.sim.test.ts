@@ -1,11 +1,7 @@
 import { highestId, quorum } from '@doyen/core';
 import { type SimulateOptions, type Simulation, simulate } from '@doyen/core/testing';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import {
-  type Redeliver,
-  Redelivery,
-} from '../../../core/src/engines/mesh/machine/members/redelivery.ts';
-import { SimTransport } from '../../../core/src/testing/simulator/sim-network.ts';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { enableRedelivery } from './redelivery.ts';
 import { drive, listOn } from './room.ts';
 import { healTo, leaderOf, MiB, range, watchRollbacks } from './story.ts';
 
@@ -13,9 +9,7 @@ const SEEDS = [1, 2];
 
 // `joinRoom()` uses `combine()`, whose delivery probes are one more thing that a deaf member keeps
 // sending.
-const redeliver: Redeliver = (view) => new Redelivery(view);
-beforeAll(() => void Object.assign(SimTransport.prototype, { redeliver }));
-afterAll(() => void Reflect.deleteProperty(SimTransport.prototype, 'redeliver'));
+beforeAll(() => enableRedelivery());
 
 /** The page `laptop.2` is the second tab, or the second load, on the device `laptop`. */
 const deviceOf = (page: string) => page.split('.')[0] as string;

@@ -230,7 +230,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R11: a minority forks without waiting',
     profile: 'devices',
-    seed: 7,
+    seed: 8,
     edits: [['protocol/modes/host-watch.ts', 'uptime + this.outageMs', 'uptime']],
   },
   {
@@ -320,7 +320,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R13: a call is replayed once for each holder',
     profile: 'rooms-merges',
-    seed: 3,
+    seed: 7,
     edits: [
       [EXECUTOR, 'containsCall(snapshot, call) !== false', 'containsCall(snapshot, call) === null'],
     ],
@@ -430,7 +430,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R21: a call resolves before it is saved',
     profile: 'rooms-nights',
-    seed: 1,
+    seed: 3,
     edits: [
       [
         DRIVER,
@@ -475,7 +475,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'D20: the server adopts a history with a higher stake',
     profile: 'server-outages',
-    seed: 4,
+    seed: 5,
     edits: [
       [SERVER, 'head?.stake === 0', 'true'],
       [SERVER, 'return head.stake === 0 &&', 'return (header?.stake ?? 0) > head.stake &&'],
@@ -502,7 +502,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'D22c: an idle page is connected as soon as it hears its server again',
     profile: 'named-idle',
-    seed: 1,
+    seed: 2,
     edits: [[REPLICA, 'current.ballot === this.#acceptor.promised &&', '']],
   },
   {

@@ -1,3 +1,4 @@
+import { enableRedelivery } from '../redelivery.ts';
 import { LATEST_VERSION } from './application.ts';
 import type { Build } from './build.ts';
 import { FAULTS } from './faults.ts';
@@ -10,9 +11,19 @@ export async function runSchedule(
   build: Build,
   name: ProfileName,
   seed: number,
-  { isTraced = false } = {},
+  { isTraced = false, hasRedelivery = PROFILES[name].mode === 'devices' } = {},
 ): Promise<World> {
-  const world = new World(build, PROFILES[name], seed, isTraced);
+  const disableRedelivery = hasRedelivery ? enableRedelivery() : undefined;
+  try {
+    return await run(new World(build, PROFILES[name], seed, isTraced));
+  } finally {
+    disableRedelivery?.();
+  }
+}
+
+async function run(world: World): Promise<World> {
+  const { build } = world;
+  const { seed } = world.sim;
   const { violations } = world.history;
   Object.assign(build.limits, {
     records: world.hasFewRecords ? 2 : Infinity,
