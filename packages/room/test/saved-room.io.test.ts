@@ -13,17 +13,17 @@ type Options = Partial<RoomOptions<string[], typeof actions>>;
 async function returningDevice(first: Options = {}) {
   const store = memoryStore();
   let handler: TransportHandler;
-  const silent: Transport = {
+  const silent = (): Transport => ({
     start(given) {
       handler = given;
     },
     send: () => 'dropped',
     close: async () => undefined,
-  };
+  });
   const open = async (options: Options = {}) => {
     const room = await joinRoom({
       ...{ cluster: 'list', signaling: 'ws://127.0.0.1:9/v1', id: 'phone', store },
-      ...{ initial: [] as string[], actions, wrapTransport: () => silent, ...options },
+      ...{ initial: [] as string[], actions, wrapTransport: silent, ...options },
     });
     onTestFinished(() => room.node.leave());
     return room;

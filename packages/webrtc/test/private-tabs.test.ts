@@ -58,3 +58,9 @@ it('W6: a private transport that starts late first cuts the links to other tabs'
   start('ada', websocket({ secret: createSecret() }), instance);
   expect(node.links).toEqual([]);
 });
+
+it('M28: a used webrtc() refuses to start inside a new wrapper', () => {
+  const transport = rtc(createSecret());
+  start('ada', wrap(transport));
+  expect(() => start('bob', wrap(transport))).toThrow('Create a new one for each join().');
+});

@@ -1,5 +1,6 @@
 import type { FaultCode } from '../base/fault.ts';
 import type { FailureCode } from '../base/reasons.ts';
+import { claimTransport } from '../transport/claim.ts';
 import type {
   Hint,
   Lane,
@@ -80,7 +81,12 @@ class Faulty implements FaultyTransport, TransportHandler {
     return this.#condition;
   }
 
+  get wrappedTransports(): readonly Transport[] {
+    return [this.#inner];
+  }
+
   start(handler: TransportHandler, options: TransportStartOptions): void {
+    claimTransport(this, options.instance);
     this.#handler = handler;
     this.#inner.start(this, options);
   }

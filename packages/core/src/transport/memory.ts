@@ -1,4 +1,5 @@
 import { checkOptions, type Rules } from '../base/validation.ts';
+import { claimTransport } from './claim.ts';
 import type {
   Lane,
   SendResult,
@@ -58,7 +59,6 @@ class MemoryTransport implements Transport {
   /** Both ends of a link use the same key. */
   readonly #links = new Map<string, Link>();
   #handler: TransportHandler | null = null;
-  #isStarted = false;
 
   constructor(network: MemoryNetwork) {
     this.#network = network;
@@ -70,10 +70,7 @@ class MemoryTransport implements Transport {
   }
 
   start(handler: TransportHandler, options: TransportStartOptions): void {
-    if (this.#isStarted) {
-      throw new TypeError('memory(): already started. Create one transport per node.');
-    }
-    this.#isStarted = true;
+    claimTransport(this, options.instance);
     if (options.signal.aborted) return;
 
     this.#handler = handler;

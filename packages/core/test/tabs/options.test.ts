@@ -72,17 +72,6 @@ it('B6: join() rejects as unsupported without BroadcastChannel', async () => {
   }
 });
 
-it('a tabs transport can be started only once', () => {
-  const transport = broadcastChannel();
-  const start = () => {
-    const handler = {} as Parameters<typeof transport.start>[0];
-    const signal = AbortSignal.abort();
-    transport.start(handler, { cluster: 'c', id: 'a', instance: 'i', signal });
-  };
-  start();
-  expect(start).toThrow(TypeError);
-});
-
 it('B4, B6: tabKey() rejects as unsupported without Web Locks', async () => {
   vi.stubGlobal('navigator', {});
   try {

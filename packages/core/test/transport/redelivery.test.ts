@@ -137,7 +137,7 @@ describe('combine, with two links between two members', () => {
     expect(heard).toEqual([]);
     ENDINGS['falls silent']?.(direct);
     say();
-    const transport = combine(direct.ends[1], server.ends[1]);
+    const transport = combine(direct.replaceEnd(1), server.replaceEnd(1));
     listen(cluster.add('bob', { transport }).node);
     direct.up();
     await cluster.pass(5000);

@@ -25,7 +25,7 @@ interface Connection {
  * messages are lost when the link closes.
  */
 export class Wire {
-  readonly ends: readonly [WireEnd, WireEnd];
+  readonly ends: [WireEnd, WireEnd];
   readonly #platform: VirtualPlatform;
   readonly #delayMs: number;
   #connection: Connection | null = null;
@@ -37,9 +37,13 @@ export class Wire {
   ) {
     this.#platform = platform;
     this.#delayMs = delayMs;
-    const end = (side: Side) =>
-      new WireEnd(cost, (peer, bytes, lane) => this.#carry(side, peer, bytes, lane));
-    this.ends = [end(0), end(1)];
+    this.ends = [this.#createEnd(0, cost), this.#createEnd(1, cost)];
+  }
+
+  /** Returns a new transport for a node that restarts at this end. */
+  replaceEnd(side: Side): Transport {
+    this.ends[side] = this.#createEnd(side, this.ends[side].cost);
+    return this.ends[side];
   }
 
   /** Opens a new link, first failing the previous one if it is still up. */
@@ -63,6 +67,10 @@ export class Wire {
   /** Silently drops all further messages from this end. */
   mute(side: Side): void {
     if (this.#connection) this.#connection.isOpen[side] = false;
+  }
+
+  #createEnd(side: Side, cost: number): WireEnd {
+    return new WireEnd(cost, (peer, bytes, lane) => this.#carry(side, peer, bytes, lane));
   }
 
   #carry(side: Side, peer: string, bytes: Uint8Array, lane: Lane): SendResult {
