@@ -21,6 +21,9 @@ export const TRANSFER_MS = 5000;
 /** How long a node stays ineligible after resigning, unless another leader takes over (E13). */
 export const COOLDOWN_MS = 10_000;
 
+/** How long `lead()` waits for its fences to open. */
+export const FENCE_TIMEOUT_MS = 10_000;
+
 /** Timeout for leave acknowledgments. */
 export const LEAVE_MS = 1000;
 

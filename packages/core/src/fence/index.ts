@@ -20,6 +20,7 @@ export {
 export type { FenceOptions } from './mark.ts';
 export { memoryFence } from './memory-fence.ts';
 export { nodeGuard } from './node-guard.ts';
+export { type PostgresFenceOptions, postgresFence } from './postgres-fence.ts';
 export { type RedisFenceOptions, redisFence } from './redis-fence.ts';
 export { type StoreFenceOptions, storeFence } from './store-fence.ts';
 export { type FenceRefusal, type FenceVerdict, judge } from './verdict.ts';
