@@ -38,7 +38,11 @@ it.concurrent('a token refresh that hangs does not block a later tab', async (te
 
 const REACT_JOB = readSnippet('docs/guide/frameworks.md', 'function KeepAlive');
 const JOBS = [
-  { name: "the README's job", script: readSnippet('README.md', 'leadership.lead(') },
+  {
+    name: "the README's job",
+    // Only the request's timeout has to pass in real time.
+    script: readSnippet('README.md', 'leadership.lead(').replace('sleep(30_000)', 'sleep(1000)'),
+  },
   {
     name: "the React guide's job",
     script: `${REACT_JOB.replace('/keep-alive', '/api/keep-alive')}

@@ -40,7 +40,7 @@ const readme = (marker: string) =>
   `const { console, fetch } = stubs;\n${readSnippet('README.md', marker)}`;
 const workOn = (page: Page) => page.evaluate<string[]>('app.work');
 
-const JOB = readme('leadership.lead(');
+const JOB = readme('leadership.lead(').replace('sleep(30_000)', 'sleep(500)');
 const PLACES = [
   { where: 'tabs', snippet: JOB, open: (browser: ChromiumFixture) => browser.open() },
   {
@@ -64,11 +64,10 @@ test.each(PLACES)(
     }
 
     for (const end of [(tab: Page) => browser.crash(tab), (tab: Page) => tab.close(), null]) {
-      // Each page's first check fails. The job checks again every 30 s, so only the first two
-      // count.
+      // Each page's first check fails and is logged. Only that and the next check count.
       const checks = async () =>
-        (await Promise.all(pages.map(workOn))).flatMap((work) => work.slice(0, 2));
-      await expect.poll(checks, EVENTUALLY).toEqual(['failed', 'checked']);
+        (await Promise.all(pages.map(workOn))).flatMap((work) => work.slice(0, 3));
+      await expect.poll(checks, EVENTUALLY).toEqual(['failed', 'Cannot check mail', 'checked']);
       const index = (await Promise.all(pages.map(workOn))).findIndex((work) => work.length > 0);
       for (const leader of pages.splice(index, 1)) await end?.(leader);
     }
