@@ -49,6 +49,7 @@ export interface RedisFenceOptions extends FenceOptions {
  * @returns A fence whose effects are lists of commands.
  * @throws TypeError or RangeError if an option is unknown or invalid.
  * @example
+ * const client = await createClient().on('error', console.error).connect();
  * const fence = redisFence({ client, key: '{orders}:fence' });
  * await fence.admit(term.token, [['SET', '{orders}:checkpoint', 42]]);
  */
