@@ -52,6 +52,9 @@ export async function runEffect<Client extends PostgresClient, Result>(
   const query: PostgresClient['query'] = (...args) => {
     if (hasEnded) return Promise.reject(failure(USED_LATE));
     if (client.getTransactionStatus?.() === 'I') return Promise.reject(failure(ENDED_BY_EFFECT));
+    // PostgreSQL only warns about a nested BEGIN. The matching COMMIT would then save the writes of
+    // a call that fails, and every retry would repeat them.
+    if (isBegin(args[0])) return Promise.reject(failure(NESTED));
     return client.query(...args);
   };
   const release = (): void => {
@@ -90,6 +93,11 @@ export async function commit(client: PostgresClient): Promise<void> {
   }
 }
 
+function isBegin(query: string | { readonly text?: string }): boolean {
+  const text = typeof query === 'string' ? query : query?.text;
+  return /^\s*(begin|start\s+transaction)\b/i.test(text ?? '');
+}
+
 function connectionLost(cause: Error, startedAt: number): DoyenError {
   const message = `the connection was lost (${cause.message}). Nothing was committed, unless COMMIT had already been sent.`;
 
@@ -119,6 +127,8 @@ const USED_LATE =
   'the client was used after its effect had ended, so the query did not run. Await every query inside the effect.';
 const ENDED_BY_EFFECT =
   "the effect ended the fence's transaction, so some of its writes may be committed. Leave COMMIT and ROLLBACK to the fence.";
+const NESTED =
+  "the effect already runs in a transaction, so it cannot begin one. Remove BEGIN, or the call to your ORM's transaction().";
 const RELEASED =
   'the effect released its client, so the transaction was rolled back. Leave release() to the fence.';
 const SWALLOWED =

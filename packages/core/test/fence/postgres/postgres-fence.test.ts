@@ -162,6 +162,11 @@ describe('transactions', () => {
       (client) => client.query('ROLLBACK; BEGIN').then(() => append(client, 'unfenced')),
       "ended the fence's transaction",
     ],
+    [
+      "nests a transaction, like an ORM's transaction(),",
+      (client) => client.query({ text: 'begin' }).then(() => client.query('commit')),
+      'already runs in a transaction',
+    ],
     ['releases its client', (client) => client.release(), 'released its client'],
   ])('X5a, X5b: an effect that %s fails and commits nothing', async (_name, misuse, message) => {
     const { fence, effects } = await setUp();
