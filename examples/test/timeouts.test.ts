@@ -21,8 +21,8 @@ it.concurrent('a token refresh that hangs does not block a later tab', async (te
     script: "import '../token-refresh/main.ts';",
     createBackend: () => ({
       handle(request, response) {
-        requests += 1;
-        if (requests > 1) handle(request, response);
+        const isFirstRefresh = request.url === '/refresh' && ++requests === 1;
+        if (!isFirstRefresh) handle(request, response);
       },
     }),
   });

@@ -1,18 +1,34 @@
 import { type SharedContext, shared } from '@doyen/core/shared';
 
+/** Returns the ID of whoever is logged in now, which can change while a page is open. */
+export function currentUser(): string | undefined {
+  const id = document.cookie.match(/(?:^|; )user=([^;]+)/)?.[1];
+  return id && decodeURIComponent(id);
+}
+
+async function requestToken(user: string): Promise<string> {
+  // A tab that the previous user has left open must not spend the next user's refresh token.
+  if (currentUser() !== user) throw new Error('The user has to log in again.');
+
+  const response = await fetch('/api/refresh', {
+    method: 'POST',
+    keepalive: true, // stores the new cookie even if this tab closes
+    signal: AbortSignal.timeout(10_000), // every tab waits for this request
+  });
+  if (response.status === 401) throw new Error('The user has to log in again.');
+  if (!response.ok) throw new Error(`/api/refresh responded with ${response.status}`);
+  return (await response.json()).access;
+}
+
 /** Runs in the leading tab only, because servers end the session if a refresh token is reused. */
-function manageToken({ previous: token, publish }: SharedContext<string>) {
+function manageToken({ key, previous: token, publish }: SharedContext<string>) {
   let refreshing: Promise<string> | undefined;
   async function refresh() {
-    // Every tab waits for this one request, so it must not hang.
-    const signal = AbortSignal.timeout(10_000);
-    // With `keepalive`, the browser stores the new cookie even if this tab closes.
-    const response = await fetch('/api/refresh', { method: 'POST', keepalive: true, signal });
-    if (!response.ok) throw new Error('The user has to log in again.');
-    token = (await response.json()).access;
+    token = await requestToken(key);
     publish(token);
     return token;
   }
+
   return {
     /** Returns a token to replace `refused`, refreshing only if necessary. */
     renew(refused: string) {
@@ -26,20 +42,23 @@ function manageToken({ previous: token, publish }: SharedContext<string>) {
 }
 
 export const login = shared('login', manageToken, {
+  keyed: true,
   initial: '',
   idempotent: ['renew'],
   // Remember the token between requests, even if nothing subscribes.
   idleTimeoutMs: Infinity,
 });
 
-/** Fetches with the access token, and renews it if the server rejects it. */
-export async function fetchWithLogin(url: string, options?: RequestInit): Promise<Response> {
+/** Fetches with the user's access token, and renews it if the server rejects it. */
+export async function fetchWithLogin(user: string, url: string, options?: RequestInit) {
   const send = (token: string) => {
     const headers = new Headers(options?.headers);
     headers.set('authorization', `Bearer ${token}`);
     return fetch(url, { ...options, headers });
   };
-  const token = login.getSnapshot().value || (await login.api.renew(''));
+
+  const { api, getSnapshot } = login(user);
+  const token = getSnapshot().value || (await api.renew(''));
   const response = await send(token);
-  return response.status === 401 ? send(await login.api.renew(token)) : response;
+  return response.status === 401 ? send(await api.renew(token)) : response;
 }

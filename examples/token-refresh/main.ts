@@ -1,13 +1,21 @@
 import { attempt, element, showStatus } from '../common/page.ts';
-import { fetchWithLogin, login } from './login.ts';
+import { currentUser, fetchWithLogin, login } from './login.ts';
+
+const user = currentUser() ?? (await logIn('ada'));
+
+/** Stands in for a login form. */
+async function logIn(name: string): Promise<string> {
+  await fetch(`/api/login?user=${encodeURIComponent(name)}`, { method: 'POST' });
+  return name;
+}
 
 async function ask(): Promise<string> {
-  const answer = await (await fetchWithLogin('/api/data')).text();
+  const answer = await (await fetchWithLogin(user, '/api/data')).text();
   element('#answer').textContent = answer;
   return answer;
 }
 
-login.subscribe(showStatus);
+login(user).subscribe(showStatus);
 attempt(ask);
 setInterval(() => attempt(ask), 1000);
 

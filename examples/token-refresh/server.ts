@@ -3,12 +3,14 @@ import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http
 
 const TEN_SECONDS_MS = 10_000;
 
-/** An authentication server with refresh token rotation: each token is single-use. */
+/**
+ * Stands in for an authentication server whose refresh tokens are single-use. It asks for no
+ * password and does not sign its tokens, so do not deploy it.
+ */
 export class LoginServer {
   #lifeMs;
-  #access = '';
-  #goodUntil = 0;
-  #refresh = '';
+  #accessTokens = new Map<string, { user: string; expiresAt: number }>();
+  #spentTokens = new Set<string>();
   refreshes = 0;
   /** Counts reused refresh tokens. A real server would end the session on the first reuse. */
   thefts = 0;
@@ -17,31 +19,50 @@ export class LoginServer {
     this.#lifeMs = lifeMs;
   }
 
-  /** Expires the access token. */
+  /** Expires the access tokens. */
   expire() {
-    this.#goodUntil = 0;
+    this.#accessTokens.clear();
   }
 
   readonly handle: RequestListener = (request, response) => {
-    if (request.url === '/refresh') return this.#renew(request, response);
-    const isGood = request.headers.authorization === `Bearer ${this.#access}`;
-    if (!isGood || Date.now() > this.#goodUntil) return response.writeHead(401).end();
-    return response.end(`Hello. The token was refreshed ${this.refreshes} times, for all tabs.`);
+    const { pathname, searchParams } = new URL(request.url ?? '', 'http://localhost');
+    if (pathname === '/login') setCookies(response, searchParams.get('user') ?? '').end();
+    else if (pathname === '/refresh') this.#renew(request, response);
+    else this.#greet(request, response);
   };
 
-  #renew(request: IncomingMessage, response: ServerResponse) {
-    const used = /refresh=([\w-]+)/.exec(request.headers.cookie ?? '')?.[1];
-    // This example has no login form, so a request without a token counts as a new login.
-    if (used && this.#refresh && used !== this.#refresh) {
+  #renew({ headers }: IncomingMessage, response: ServerResponse) {
+    const [, id, name] = /refresh=([\w-]+)\.([^;]+)/.exec(headers.cookie ?? '') ?? [];
+    if (!id || !name) return response.writeHead(401).end();
+    if (this.#spentTokens.has(id)) {
       this.thefts += 1;
       return response.writeHead(401).end();
     }
+    this.#spentTokens.add(id);
     this.refreshes += 1;
-    this.#refresh = randomUUID();
-    this.#access = randomUUID();
-    this.#goodUntil = Date.now() + this.#lifeMs;
-    const cookie = `refresh=${this.#refresh}; HttpOnly; SameSite=Strict; Path=/`;
-    response.writeHead(200, { 'content-type': 'application/json', 'set-cookie': cookie });
-    return response.end(JSON.stringify({ access: this.#access }));
+
+    const user = decodeURIComponent(name);
+    const access = randomUUID();
+    this.#accessTokens.set(access, { user, expiresAt: Date.now() + this.#lifeMs });
+    response.setHeader('content-type', 'application/json');
+    return setCookies(response, user).end(JSON.stringify({ access }));
   }
+
+  #greet({ headers }: IncomingMessage, response: ServerResponse) {
+    const token = this.#accessTokens.get(headers.authorization?.replace('Bearer ', '') ?? '');
+    if (!token || Date.now() > token.expiresAt) return response.writeHead(401).end();
+
+    return response.end(
+      `Hello, ${token.user}. The token was refreshed ${this.refreshes} times, for all tabs.`,
+    );
+  }
+}
+
+/** Sets both cookies together, so that `user` always says whose refresh token the browser has. */
+function setCookies(response: ServerResponse, user: string) {
+  const name = encodeURIComponent(user);
+  return response.setHeader('set-cookie', [
+    `refresh=${randomUUID()}.${name}; HttpOnly; SameSite=Strict; Path=/`,
+    `user=${name}; SameSite=Strict; Path=/`,
+  ]);
 }

@@ -16,7 +16,7 @@ let refreshes = 1;
 
 async function expectGreetings(pages: Page[]): Promise<void> {
   const answers = pages.map((page) => page.evaluate(() => Reflect.get(globalThis, 'ask')()));
-  const greeting = `Hello. The token was refreshed ${refreshes} times, for all tabs.`;
+  const greeting = `Hello, ada. The token was refreshed ${refreshes} times, for all tabs.`;
   expect(await Promise.all(answers)).toEqual(pages.map(() => greeting));
 }
 

@@ -11,8 +11,8 @@ import { Deployment } from '../../test/deployment.ts';
 
 const SNIPPET = readSnippet('docs/guide/token-refresh.md', 'UserManager');
 const RECIPE = readFileSync(new URL('../login.ts', import.meta.url), 'utf8').replace(
-  /const signal = .*\.access;/s,
-  'token = await requestToken();',
+  /export function currentUser.*\.access;\n}/s,
+  '',
 );
 
 const browser = await chromium.launch(headlessOptions());
@@ -27,7 +27,8 @@ async function openTabs(snippet: string, handle: RequestListener) {
     const settings = { authority: location.origin, client_id: 'app', metadata };
     ${snippet}${RECIPE}
     await users.storeUser(new User({ refresh_token: '0', profile: { sub: 'ada' } }));
-    Object.assign(globalThis, { login }).login.subscribe(showStatus);`;
+    Object.assign(globalThis, { login, users, User });
+    login(await currentUser()).subscribe(showStatus);`;
   const server = await Deployment.open({
     html: '<p id="status"></p>',
     script: script.replaceAll("'oidc-client-ts'", "'../../docs/node_modules/oidc-client-ts'"),
@@ -52,8 +53,8 @@ function rotateTokens(): RequestListener {
   };
 }
 
-const renew = (page: Page, refused: string) =>
-  page.evaluate(`login.api.renew('${refused}').catch((error) => error.message)`);
+const renew = (page: Page, refused: string, user = 'ada') =>
+  page.evaluate(`login('${user}').api.renew('${refused}').catch((error) => error.message)`);
 
 it('the next leader refreshes with the newest token', async () => {
   const { leader, follower } = await openTabs(SNIPPET, rotateTokens());
@@ -70,6 +71,17 @@ it("with the library's default storage, it reuses a spent token", async () => {
   expect(await renew(follower, '')).toBe('access 1');
   await leader.close();
   expect(await renew(follower, 'access 1')).toBe('invalid_grant');
+});
+
+it("the previous user's leader does not spend the next user's refresh token", async () => {
+  const { leader, follower } = await openTabs(SNIPPET, rotateTokens());
+  expect(await renew(leader, '')).toBe('access 1');
+
+  await leader.evaluate(
+    "users.storeUser(new User({ refresh_token: '1', profile: { sub: 'bob' } }))",
+  );
+  expect(await renew(follower, 'access 1')).toBe('The user has to log in again.');
+  expect(await renew(leader, '', 'bob')).toBe('access 2');
 });
 
 it('a refresh that is never answered times out', async () => {
