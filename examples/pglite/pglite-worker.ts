@@ -5,8 +5,9 @@ import { tables } from './tables.ts';
 
 type Statement = { sql: string; params: unknown[] };
 
-export default expose(async () => {
-  const db = await PGlite.create('idb://bank', { extensions: { live } });
+export default expose(async ({ key }) => {
+  // With a login, the key gives each user their own database. Otherwise it is empty.
+  const db = await PGlite.create(`idb://bank-${encodeURIComponent(key)}`, { extensions: { live } });
   await db.exec(tables);
   const open = new WeakMap<CallScope, { tx: Transaction; end(): void; ended: Promise<void> }>();
 

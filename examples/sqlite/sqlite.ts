@@ -7,10 +7,10 @@ export interface Statement {
 }
 
 /** Plain SQLite code: opens the database on OPFS and migrates it. */
-export async function openSqlite() {
+export async function openSqlite(name: string) {
   const { installOpfsSAHPoolVfs, capi } = await sqlite3InitModule();
-  // Without this option, SQLite deletes files that it cannot open.
-  const pool = await installOpfsSAHPoolVfs({ preserveOnInitFailure: true });
+  // Without `preserveOnInitFailure`, SQLite deletes files that it cannot open.
+  const pool = await installOpfsSAHPoolVfs({ name, preserveOnInitFailure: true });
   const db = new pool.OpfsSAHPoolDb('/bank.db');
   db.transaction(() => {
     const applied = Number(db.selectValue('pragma user_version'));

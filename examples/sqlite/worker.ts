@@ -4,8 +4,9 @@ import { openSqlite, type Statement } from './sqlite.ts';
 const once = (target: EventTarget, type: string) =>
   new Promise((resolve) => target.addEventListener(type, resolve, { once: true }));
 
-export default expose(async () => {
-  const sqlite = await openSqlite();
+export default expose(async ({ key }) => {
+  // With a login, the key gives each user their own files. Otherwise it is empty.
+  const sqlite = await openSqlite(`bank-${encodeURIComponent(key)}`);
   const writes = new EventTarget();
   /** The `withLeader()` scope that has a transaction open. Everyone else waits for it to end. */
   let owner: CallScope | undefined;

@@ -1,5 +1,5 @@
 import type { Page } from 'playwright-core';
-import { afterAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { serve } from '../../common/serve.mjs';
 import { PATIENTLY, Tabs } from '../../common/tabs.ts';
 import { CREDIT } from '../pay.ts';
@@ -136,6 +136,20 @@ it('only its own writes roll back when a caller closes', async () => {
   await caller.close();
   await waiting;
   await expectBalances(leader, 49, 51);
+});
+
+it('a key has its own rows, while another database is open', async () => {
+  const bob = await other.context().newPage();
+  onTestFinished(() => bob.close());
+  await bob.route(new URL('pglite.ts', site.local[0]).href, async (route) => {
+    const response = await route.fetch();
+    const keyed = "worker, { keyed: true, $1 })('staff/bob')";
+    const body = (await response.text()).replace(/worker, {(.*?)}\)/s, keyed);
+    await route.fulfill({ response, body });
+  });
+
+  await bob.goto(other.url());
+  expect(await readBalances(bob)).toEqual([100, 100]);
 });
 
 it('a live query shows the new database after site data is cleared', async () => {

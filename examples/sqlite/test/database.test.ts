@@ -1,6 +1,7 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { launchHeadless } from '../../../test-support/browsers/chromium-fixture.ts';
+import { readSnippet } from '../../../test-support/snippet.mjs';
 import { serve } from '../../common/serve.mjs';
 import { FAULTS, PATIENTLY, Tabs } from '../../common/tabs.ts';
 
@@ -90,6 +91,35 @@ it('each transfer applies exactly once when the leader closes during a burst', a
   await leader.close();
   await burst.evaluate((transfers) => Promise.all(transfers));
   await expectBalances(other, 10, 90);
+});
+
+it("with the guide's login, each user has their own rows", async () => {
+  const browser = await launchHeadless();
+  onTestFinished(() => browser.close());
+  const context = await browser.newContext();
+  await context.route(new URL('database.ts', site.local[0]).href, async (route) => {
+    const response = await route.fetch();
+    const keyed = `const userId = location.hash.slice(1);
+      ${readSnippet('docs/guide/database.md', 'keyed: true')}`;
+    const body = (await response.text()).replace(/export const database = .*?\);/s, keyed);
+    await route.fulfill({ response, body });
+  });
+  async function openAs(user: string) {
+    const page = await context.newPage();
+    await page.goto(`${site.local[0]}#${user}`);
+    return page;
+  }
+
+  const ada = await openAs('staff/ada');
+  await ada.evaluate(() => transfer('Ada', 'Bob', 10));
+  const bob = await openAs('staff/bob');
+  await expectBalances(bob, 100, 100);
+  await bob.evaluate(() => transfer('Ada', 'Bob', 1));
+
+  await ada.close();
+  await bob.reload();
+  await expectBalances(bob, 99, 101);
+  await expectBalances(await openAs('staff/ada'), 90, 110);
 });
 
 /** Runs equally long on any machine. SQLite reads the clock only once per result row. */
