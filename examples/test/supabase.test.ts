@@ -13,6 +13,7 @@ import { PATIENTLY, Tabs } from '../common/tabs.ts';
 
 const SCOPE = `
   const [url, anonKey] = [location.origin, 'anon'];
+  const userId = location.hash.slice(1) || 'guest';
   globalThis.heard = [];
   globalThis.button = document.createElement('button');
   const render = ({ text }) => heard.push(text);
@@ -22,7 +23,8 @@ const RECIPE = readSnippet('docs/guide/supabase.md', 'createClient(').replaceAll
   'location.search.slice(1)',
 );
 const STATUS = `
-  globalThis.resource = live;
+  globalThis.auth = supabase.auth;
+  globalThis.resource = live(userId);
   resource.subscribe(({ status }) => (document.body.dataset.status = status));`;
 
 const { outputFiles } = await build({
@@ -57,6 +59,8 @@ function decodeBroadcast(frame: Buffer) {
 /** For each connection, the join reference of each channel. */
 const connections = new Map<WebSocket, Map<string, string>>();
 const refused = new Set<string>();
+/** The access token of each join. */
+const tokens: { topic: string; token: string }[] = [];
 let isDown = false;
 new WebSocketServer({ server, verifyClient: () => !isDown }).on('connection', (socket) => {
   const channels = new Map<string, string>();
@@ -68,6 +72,7 @@ new WebSocketServer({ server, verifyClient: () => !isDown }).on('connection', (s
     const [joinRef, ref, topic, event, payload] = frame;
     const isRefused = (event === 'phx_join' || event === 'broadcast') && refused.has(topic);
     if (event === 'phx_join') options.set(topic, payload.config.broadcast);
+    if (event === 'phx_join') tokens.push({ topic, token: payload.access_token });
     if (event === 'broadcast') {
       const { self, ack } = options.get(topic) ?? {};
       const name = topic.replace('realtime:', '');
@@ -138,7 +143,7 @@ it('tabs get their own channels through an outage, a failover and a refusal', as
   broadcast('a', 'a2');
   await expectHeard(a, 'gap', 'a1', 'gap', 'gap', 'a2');
 
-  // Reopening joins each channel again while the same Supabase client is still leaving it.
+  // Reopening joins each channel again while the previous client is still leaving it.
   await c.evaluate('resource.reopen({ force: true })');
   await expectHeard(c, 'gap', 'gap');
   await expectOneSocket('a', 'c');
@@ -169,4 +174,44 @@ it('a channel is joined again after the server closes it, as when a token expire
   await expectHeard(page, 'gap', 'gap');
   await page.evaluate('button.onclick()');
   await expectHeard(page, 'gap', 'gap', 'Hello');
+});
+
+/** Stores a session without announcing it to other tabs, as a login on the server does. */
+async function logIn(page: Page, id: string): Promise<void> {
+  const session = { access_token: id, refresh_token: id, expires_at: 2 ** 32, user: { id } };
+  await page.evaluate(
+    (json) => localStorage.setItem('sb-127-auth-token', json),
+    JSON.stringify(session),
+  );
+}
+
+function tokensOf(name: string): Set<string> {
+  return new Set(
+    tokens.filter(({ topic }) => topic === `realtime:${name}`).map(({ token }) => token),
+  );
+}
+
+it("neither user's channels use the other's token", async () => {
+  await logIn(await open('login'), 'ada');
+  const ada = await open('inbox#ada');
+  await expectHeard(ada, 'gap');
+  expect(tokensOf('inbox')).toEqual(new Set(['ada']));
+
+  // Bob has to join by himself, or he would hear a channel that only Ada may read.
+  await logIn(ada, 'bob');
+  const bob = await open('inbox#bob');
+  await expectHeard(bob, 'gap');
+  expect(tokensOf('inbox')).toContain('bob');
+
+  for (const socket of connections.keys()) socket.terminate();
+  await ada.waitForSelector('[data-status=error]');
+  await expectHeard(bob, 'gap', 'gap');
+  broadcast('inbox', 'for Bob');
+  await expectHeard(bob, 'gap', 'gap', 'for Bob');
+  expect(await ada.evaluate('heard')).not.toContain('for Bob');
+  await expectOneSocket('inbox');
+
+  // The client also checks the login at each heartbeat, after 25 s, which must not pass this test.
+  await ada.evaluate('auth.signOut()');
+  await bob.waitForSelector('[data-status=error]', { timeout: 15_000 });
 });
