@@ -145,9 +145,28 @@ it.for(ENDLESS_RECIPES)(
   },
 );
 
+it("the next user cannot read the guide's answer through a tab that was left open", async (test) => {
+  let refusals = 0;
+  const recipe = withInterceptor(ANSWER, ({ url = '' }, response, next) => {
+    if (url.includes('user=bob')) response.writeHead(403).end(() => (refusals += 1));
+    else next();
+  });
+  const run = await RecipeRun.start(recipe, { browser, test });
+  run.server.post();
+  await expectShown(await run.open(1), run.server);
+
+  await run.context.addInitScript("globalThis.userId = 'bob'");
+  const [bob] = await run.open(1);
+  await expect.poll(() => refusals, PATIENTLY).toBeGreaterThan(0);
+  expect(await bob.textContent('pre')).toBe('');
+});
+
 describe("the guide's components in StrictMode", () => {
   it('H21l: <Answer> shows each token once and finishes, also if it mounts late', async (test) => {
-    const run = await RecipeRun.start(inReact(ANSWER, 'Answer', 'id="a1"'), { browser, test });
+    const run = await RecipeRun.start(inReact(ANSWER, 'Answer', 'user="ada" id="a1"'), {
+      browser,
+      test,
+    });
     const { server } = run;
     const pages = await run.open(2);
     const expectDone = (page: Page, count: number) =>

@@ -31,8 +31,10 @@ export const ORDERS: Recipe = {
 
 export const ANSWER: Recipe = {
   name: "the guide's answer",
-  module: `${fromGuide('// answer.ts')} const answerId = 'a1', resource = answer(answerId);`,
-  listen: `const spinner = { remove: () => log.push('end') }; ${fromGuide('answer(answerId)')}`,
+  module: `${fromGuide('// answer.ts')}
+    const user = { id: globalThis.userId ?? 'ada' };
+    const answerId = 'a1', resource = answer(user.id, answerId);`,
+  listen: `const spinner = { remove: () => log.push('end') }; ${fromGuide('spinner.remove()')}`,
   createBackend: serveAnswer,
 };
 
