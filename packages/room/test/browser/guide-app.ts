@@ -1,5 +1,3 @@
-import * as tabs from '@doyen/core/tabs';
-import * as replicated from '@doyen/room/replicated';
 import { defineRoom, joinRoom, secretFromUrl } from '../../src/index.ts';
 
 const LATENCY_MS = 40;
@@ -15,11 +13,9 @@ const show = (value: unknown) => void output.push(value);
 
 // What the snippets import or leave to the application.
 Object.assign(globalThis, {
-  app: { output, joinTabs: tabs.join },
+  app: { output },
   joinRoom,
   defineRoom,
   secretFromUrl,
-  replicated: replicated.replicated,
   render: show,
-  sendReceipt: show,
 });

@@ -101,25 +101,6 @@ test("the guide's short code admits whoever types it, and a typo opens an empty 
   await lastOutput(await enter('typist', `'0${code.slice(1)}'`)).toEqual([1, []]);
 });
 
-test("the guide's outbox is sent by a later leader", async () => {
-  const outbox = ["const node = await app.joinTabs({ cluster: 'shop' });", guide('markSent')];
-  const order = "await orders.actions.place({ id: '1', item: 'tea' });";
-  const first = await run(
-    'one',
-    'const sendReceipt = () => new Promise(() => {});',
-    ...outbox,
-    order,
-  );
-  const second = await run(
-    'one',
-    ...outbox,
-    "orders.addEventListener('change', () => render(orders.value));",
-  );
-  await first.close();
-  await lastOutput(second).toEqual({ outbox: [] });
-  expect(await second.evaluate('app.output')).toContainEqual({ id: '1', item: 'tea' });
-});
-
 test("the guide's progress bar fills while a guest downloads, and then disappears", async () => {
   const board = ["document.body.innerHTML = '<progress></progress>';", guide('// board.ts')];
   await run('artist', ...board, "await board.actions.add('x'.repeat(900_000));");

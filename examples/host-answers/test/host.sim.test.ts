@@ -1,0 +1,160 @@
+import { fileURLToPath } from 'node:url';
+import { type Simulation, simulate } from '@doyen/core/testing';
+import { replicated } from '@doyen/room/replicated';
+import { build } from 'esbuild';
+import { beforeEach, expect, test } from 'vitest';
+import { definition, type QuestionRoom } from '../questions.ts';
+
+type Reply = () => Response | Promise<Response>;
+
+const { outputFiles } = await build({
+  entryPoints: [fileURLToPath(new URL('../host.ts', import.meta.url))],
+  bundle: true,
+  write: false,
+  globalName: 'host',
+});
+
+const status = (status: number) => () => new Response('Sorry', { status });
+const loginPage = () => new Response('Log in', { headers: { 'content-type': 'text/html' } });
+const redirect = () => Object.defineProperty(Response.error(), 'type', { value: 'opaqueredirect' });
+const networkError = () => Promise.reject(new TypeError('Failed to fetch'));
+const hang = () => new Promise<never>(() => undefined);
+const slowly = (ms: number) => () => sim.sleep(ms).then(() => Response.json({ answer: 'Yes' }));
+
+let sim: Simulation;
+let guest: QuestionRoom;
+let requests: { member: string; text: string }[];
+/** How the API treats a member or a question. It answers all others immediately. */
+let replies: Record<string, Reply>;
+
+beforeEach(async () => {
+  sim = simulate({ seed: 1, nodes: ['a', 'b', 'c'] });
+  requests = [];
+  replies = {};
+
+  open('a');
+  open('b');
+  guest = open('c');
+  await sim.run(10_000);
+  expect(sim.node('a').leadership.isSelf).toBe(true);
+});
+
+test.each([
+  { name: 'a 400', reply: status(400), attempts: 1, outcome: 'This question was refused.' },
+  { name: 'a 500', reply: status(500), attempts: 6, outcome: 'Yes' },
+  { name: 'a network error', reply: networkError, attempts: 6, outcome: 'Yes' },
+  { name: 'no response', reply: hang, attempts: 2, outcome: 'Yes' },
+])('a question that gets $name delays no other', async ({ reply, attempts, outcome }) => {
+  replies = { bad: reply };
+  await ask('bad', 0);
+
+  for (let second = 0; second < 58; second += 1) {
+    await ask('good', 1000);
+    expect(answers()[second + 1]).toBe('Yes');
+  }
+  expect(sendersOf('bad')).toHaveLength(attempts);
+  expect(sendersOf('good')).toHaveLength(58);
+
+  replies = {};
+  await sim.run(30_000);
+  expect(answers()[0]).toBe(outcome);
+});
+
+test.each([
+  { name: 'a 401', reply: status(401) },
+  { name: 'a login page', reply: loginPage },
+  { name: 'a redirect', reply: redirect },
+])('a host that gets $name is replaced', async ({ reply }) => {
+  replies = { a: reply };
+  await ask('question', 25_000);
+
+  expect(answers()).toEqual(['Yes']);
+  expect(sendersOf('question')).toEqual(['a', 'a', 'a', 'b']);
+});
+
+test('retries stay slow while everyone is signed out, until one member logs in', async () => {
+  replies = { question: status(401) };
+  await ask('question', 120_000);
+  expect(requests.length).toBeLessThanOrEqual(15);
+
+  replies = { a: status(401), b: status(401) };
+  await sim.runUntil(() => answers()[0] === 'Yes', { withinMs: 600_000 });
+});
+
+test('an offline guest records no failure over the real answer', async () => {
+  replies = { a: slowly(5000), c: networkError };
+  await ask('question', 1000);
+  sim.net.partition([['a', 'b'], ['c']]);
+  await sim.run(40_000);
+  expect(sendersOf('question')).toContain('c');
+  expect(answers()).toEqual([undefined]);
+
+  sim.net.heal();
+  await sim.run(20_000);
+  expect(answers()).toEqual(['Yes']);
+});
+
+test('a request outlives the term that a returning guest ends', async () => {
+  const { leadership } = sim.node('a');
+  replies = { a: slowly(25_000) };
+  sim.net.partition([['a', 'c'], ['b']]);
+  await sim.run(40_000);
+  await ask('question', 1000);
+  const { epoch } = leadership;
+
+  sim.net.heal();
+  await sim.run(20_000);
+  expect(leadership.epoch).toBeGreaterThan(epoch);
+
+  await sim.run(5000);
+  expect(answers()).toEqual(['Yes']);
+  expect(sendersOf('question')).toEqual(['a']);
+});
+
+/** Runs a member's own copy of the job's module, in virtual time. */
+function open(member: string): QuestionRoom {
+  const globals = {
+    fetch: (_url: string, init: RequestInit) => fetchAs(member, init),
+    setTimeout: (callback: () => void, ms: number) => sim.sleep(ms).then(callback),
+    AbortSignal: { timeout },
+    console: { warn: () => undefined },
+  };
+  const load = new Function(...Object.keys(globals), `${outputFiles[0]?.text} return host;`);
+  const { answerQuestions } = load(...Object.values(globals));
+
+  const node = sim.node(member);
+  const { initial, ...options } = definition;
+  const room = replicated(node, 'questions', initial, options);
+  void node.leadership.lead((term) => answerQuestions(room, term));
+  return room as QuestionRoom;
+}
+
+function fetchAs(member: string, { body, signal }: RequestInit): Promise<Response> {
+  const text = String(body);
+  requests.push({ member, text });
+
+  const reply = replies[member] ?? replies[text] ?? slowly(0);
+  return new Promise((resolve, reject) => {
+    signal?.addEventListener('abort', () => reject(signal.reason));
+    Promise.resolve(reply()).then(resolve, reject);
+  });
+}
+
+function timeout(ms: number): AbortSignal {
+  const controller = new AbortController();
+  void sim.sleep(ms).then(() => controller.abort());
+  return controller.signal;
+}
+
+async function ask(text: string, waitMs: number): Promise<void> {
+  void guest.actions.ask(text);
+  await sim.run(waitMs);
+}
+
+function answers(): (string | undefined)[] {
+  return guest.value.questions.map(({ answer }) => answer);
+}
+
+function sendersOf(question: string): string[] {
+  return requests.filter(({ text }) => text === question).map(({ member }) => member);
+}
