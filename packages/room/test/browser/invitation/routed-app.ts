@@ -80,9 +80,11 @@ const PAGE = `
  * Under `/vue`, a page in Vue Router calls `secretFromUrl()`.
  */
 export function buildRoutedApp(): Promise<RequestListener> {
+  const naming = /const name.*/.exec(guide('function useBoard'));
   // WebKitGTK can lack WebRTC, so a server stands in for signaling.
   const auction = readSnippet('docs/guide/frameworks.md', 'function Auction')
-    .replace('Auction()', 'Auction({ secret })')
+    .replace('Auction() {', `Auction({ secret }) { ${naming}`)
+    .replaceAll("'auction'", 'name')
     .replace(/signaling: '.*?'/, 'secret, server: sessionStorage.server')
     .replace('Bid {preview.price + 1}', '$& {auction.pending ? "pending" : "saved"}');
   const route = guide('function RoomRoute').replace(/const wanted.*/, guide('// In RoomRoute'));
