@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
+import path from 'node:path';
 
-const ROOT = new URL('../', import.meta.url);
+// In a jsdom test, Vite would rewrite `new URL('../', import.meta.url)` to an HTTP address.
+const ROOT = path.join(import.meta.dirname, '..');
 
 /**
  * Returns the first code block in a Markdown file that contains `marker`. Skips embedded copies.
@@ -9,7 +11,7 @@ const ROOT = new URL('../', import.meta.url);
  * @param {string} marker
  */
 export function readSnippet(file, marker) {
-  const blocks = readFileSync(new URL(file, ROOT), 'utf8').matchAll(
+  const blocks = readFileSync(path.resolve(ROOT, file), 'utf8').matchAll(
     /^```(?:js|tsx?|html|nginx)\n(.*?)^```/gms,
   );
   const snippet = [...blocks].map(([, code]) => code).find((code) => code?.includes(marker));
