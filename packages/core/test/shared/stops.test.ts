@@ -148,6 +148,31 @@ describe.each(['shared', 'sharedFeed'] as const)('a stop of %s()', (kind) => {
     },
   );
 
+  it.each([
+    { openMs: 500, outcome: 'is retried once', statuses: ['ready', 'error'] },
+    { openMs: 2500, outcome: 'stays', statuses: ['error', 'error'] },
+  ])(
+    'H10b: $outcome if a page arrived during an attempt that was then open for $openMs ms',
+    async ({ openMs, statuses }) => {
+      const { server, resource, leader, run, listen, pass } = await setUp(kind);
+      server.delayMs = 1500;
+      leader.reopen({ force: true });
+      await pass(500);
+
+      server.delayMs = 20;
+      await listen();
+      await pass(openMs);
+      expect([resource.getSnapshot().status, server.runs.length]).toEqual(['ready', 2]);
+
+      // A WebSocket server has to accept a connection before it can refuse it with a close code.
+      for (const status of statuses) {
+        run().fail(new Error('4401'), { retry: false });
+        await pass(500);
+        expect(resource.getSnapshot().status).toBe(status);
+      }
+    },
+  );
+
   it('H10b: is not retried by the page whose own first attempt was refused', async () => {
     const { server, byKey, listen } = await setUp(kind);
     server.answer = 401;
