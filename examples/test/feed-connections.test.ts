@@ -65,6 +65,21 @@ describe.each([FINITE_SSE, ANSWER])('$name', (recipe) => {
   });
 });
 
+it('H21l: event-source finishes at a done event, without an error on the way', async (test) => {
+  const withDone = withInterceptor(FINITE_SSE, ({ headers }, response) => {
+    const replay = headers['last-event-id'] === '0' ? 'id: 1\ndata: 1\n\n' : '';
+    response.writeHead(200, { 'content-type': 'text/event-stream' });
+    response.end(`${replay}event: done\ndata:\n\n`);
+  });
+  const listen = `${FINITE_SSE.listen}
+    resource.subscribe(({ error }) => error && log.push(error.message));`;
+  const run = await RecipeRun.start({ ...withDone, listen }, { browser, test });
+
+  const [page] = await run.open(1);
+  await expectLog([page], ['end']);
+  expect(await page.textContent('pre')).toBe('1\n');
+});
+
 describe.each(LEADERS)('while a %s leads', (leader) => {
   const remedies = [
     { name: 'reloading a follower', apply: (page: Page) => page.reload() },
