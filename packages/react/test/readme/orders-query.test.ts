@@ -68,6 +68,19 @@ test('the list stays current while no route shows it', async () => {
   await allShow('tea,milk');
 });
 
+test('resetQueries() empties the list until the listener mounts again', async () => {
+  const { unmount } = render(app());
+  await allShow('tea');
+
+  await client.resetQueries();
+  server.add('ada', 'milk');
+  await allShow('Loading');
+
+  unmount();
+  render(app());
+  await allShow('tea,milk');
+});
+
 test('a failing snapshot shows an alert until a retry succeeds', async () => {
   snapshot.mockRejectedValue(new Error('HTTP 500'));
   render(app());
