@@ -8,6 +8,14 @@ export interface Entry<Item> {
 
 export const entryOf = <const Item>(item: Item): Entry<Item> => ({ item, cost: costOf([item]) });
 
+interface ReaderOwner {
+  /** A full backlog has been read. */
+  onCaughtUp(): void;
+  onClose(): void;
+  /** Returns a promise if the next batch has to wait for it. */
+  hold?(): Promise<void> | undefined;
+}
+
 /**
  * One listener's stream on the leader. An `eventStream()` ends when its reader falls behind, which
  * would unsubscribe a frozen tab's topic. This drops events instead, within the same bound as
@@ -19,15 +27,14 @@ export class Reader<Item> implements AsyncIterableIterator<Item[]> {
    */
   readonly isEventStream = true;
   readonly #backlog: Backlog;
-  readonly #onClose: () => void;
+  readonly #owner: ReaderOwner;
   readonly #queue: Entry<Item>[] = [];
   #wake: (() => void) | undefined;
   #isClosed = false;
 
-  /** @param owner - `onCaughtUp` is called when a full backlog has been read. */
-  constructor(owner: { onCaughtUp(): void; onClose(): void }) {
+  constructor(owner: ReaderOwner) {
     this.#backlog = new Backlog(owner.onCaughtUp);
-    this.#onClose = owner.onClose;
+    this.#owner = owner;
   }
 
   push(entry: Entry<Item>): void {
@@ -47,14 +54,18 @@ export class Reader<Item> implements AsyncIterableIterator<Item[]> {
         this.#wake = resolve;
       });
     }
+
+    const hold = this.#owner.hold?.();
+    if (hold) await hold;
     if (this.#isClosed) return { done: true, value: undefined };
+
     const batch = this.#takeBatch();
     for (const { cost } of batch) this.#backlog.remove(cost);
     return { done: false, value: batch.map(({ item }) => item) };
   }
 
   async return(): Promise<IteratorResult<Item[]>> {
-    if (!this.#isClosed) this.#onClose();
+    if (!this.#isClosed) this.#owner.onClose();
     this.#isClosed = true;
     this.#queue.length = 0;
     this.#wake?.();
