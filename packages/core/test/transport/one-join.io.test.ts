@@ -77,6 +77,14 @@ describe('a transport serves one join()', () => {
     expect((await other.leadership.waitForLeader()).id).toBe('first');
   });
 
+  it('M28a: combining a custom wrapper of a used transport does not close that transport', async () => {
+    const inner = custom();
+    const used = faults(inner);
+    await enter(used);
+    await expect(enter(combine(custom(), wrap(used)))).rejects.toThrow(USED);
+    expect(inner.close).not.toHaveBeenCalled();
+  });
+
   it('M28a: a refused combination starts, closes and uses up none of its parts', async () => {
     const [fresh, used] = [custom(), custom()];
     await enter(combine(used));
