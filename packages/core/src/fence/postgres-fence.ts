@@ -31,11 +31,11 @@ export interface PostgresFenceOptions<Client extends PostgresClient = PostgresCl
  * Effects run one at a time, each in the `READ COMMITTED` transaction that locks and raises the
  * high-water mark. An effect must use only the client that it receives, and must not commit, roll
  * back or release it. If anything fails, nothing is committed, except that a write may have landed
- * if the connection is lost during `COMMIT`. Nothing is retried.
+ * if the connection is lost or times out during `COMMIT`. Nothing is retried.
  *
  * PostgreSQL ends a transaction that is idle for 5 s, so a leader that freezes between statements
- * does not block its successor. A long statement or a large unread result still does, and a failover
- * to an asynchronous replica can lose the high-water mark.
+ * does not block its successor. A long or partly sent statement, or a large unread result, still does,
+ * and a failover to an asynchronous replica can lose the high-water mark.
  *
  * `admit()` passes on the errors of the effect and of `pg`. It rejects with the {@link DoyenError}
  * code `fence-failed` if the connection closes, or the effect is idle for too long, ignores a failed

@@ -47,7 +47,8 @@ export async function runEffect<Client extends PostgresClient, Result>(
   effect: (client: Client) => Result | PromiseLike<Result>,
 ): Promise<Result> {
   let hasEnded = false;
-  let isReleased = false;
+  /** A failure that PostgreSQL knows nothing about, and that would not keep it from committing. */
+  let problem: DoyenError | undefined;
 
   const query: PostgresClient['query'] = (...args) => {
     if (hasEnded) return Promise.reject(failure(USED_LATE));
@@ -55,10 +56,16 @@ export async function runEffect<Client extends PostgresClient, Result>(
     // PostgreSQL only warns about a nested BEGIN. The matching COMMIT would then save the writes of
     // a call that fails, and every retry would repeat them.
     if (isBegin(args[0])) return Promise.reject(failure(NESTED));
-    return client.query(...args);
+
+    const result = client.query(...args);
+    // The server's own errors have a severity. They abort the transaction, up to a savepoint.
+    Promise.resolve(result).catch((cause) => {
+      if (!cause?.severity) problem ??= failure(SWALLOWED, { cause });
+    });
+    return result;
   };
   const release = (): void => {
-    isReleased = true;
+    problem ??= failure(RELEASED);
   };
   const view = new Proxy(client, {
     get(target, name) {
@@ -70,7 +77,7 @@ export async function runEffect<Client extends PostgresClient, Result>(
 
   try {
     const result = await effect(view);
-    if (isReleased) throw failure(RELEASED);
+    if (problem) throw problem;
     return result;
   } finally {
     hasEnded = true;

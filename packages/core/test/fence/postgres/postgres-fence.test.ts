@@ -151,6 +151,11 @@ describe('transactions', () => {
 
   it.each<[string, (client: pg.PoolClient) => unknown, string]>([
     ['swallows a failure', (client) => client.query('SELECT 1/0').catch(String), 'a statement'],
+    [
+      'swallows a failure that never reaches the server',
+      (client) => client.query('SELECT $1::jsonb', [{ count: 1n }]).catch(String),
+      'a statement',
+    ],
     ['rolls back', (client) => client.query('ROLLBACK'), "ended the fence's transaction"],
     [
       'rolls back and goes on writing',
