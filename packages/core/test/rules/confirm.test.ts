@@ -85,6 +85,18 @@ describe('confirm', () => {
     }
   });
 
+  it('Q7a: a new leader asks again if its claim was lost, however rare its heartbeats', async () => {
+    const detection = { heartbeatIntervalMs: 5000, minLeaderSuspicionMs: 10_000 };
+    const sim = await settled({ detection });
+    sim.net.cut('n2', 'n3');
+    sim.proof('n1');
+    const term = await termOf(sim, 'n2');
+    await sim.run(100);
+
+    sim.net.heal();
+    expect(await settle(sim, term.confirm())).toBe('done');
+  });
+
   it('Q7: a lone leader confirms its own term', async () => {
     const sim = await settled({ nodes: 1 });
     const term = await termOf(sim, 'n1');
