@@ -4,6 +4,7 @@ import type { Plugin } from 'vite';
 /** Every page's file and its label, in the order of the navigation. */
 export const PAGES = {
   'index.html': 'Socket',
+  'election.html': 'Election',
   'picture.html': 'Picture',
   'board.html': 'Board',
   'poker.html': 'Poker',

@@ -45,7 +45,7 @@ async function serve({ dev }) {
   for (const url of demo.local) console.log(`  this machine    ${url}`);
   for (const url of demo.network) console.log(`  your network    ${url}`);
   console.log('\nOpen it and crash the leader: its socket moves to another tab.');
-  console.log('More pages show a job, a board, a game, an editor and a database.');
+  console.log('More pages show an election, a job, a board, a game, an editor and a database.');
   console.log('Ctrl-C stops the server.\n');
 }
 

@@ -5,6 +5,7 @@ import { expect, test } from './tabs.ts';
 /** Each page's label in the navigation, its address, and the thing that it shows. */
 const PAGES = [
   ['Socket', '', '#stage'],
+  ['Election', 'election.html', '.network'],
   ['Picture', 'picture.html?picture=small&tile=128&iterations=20', '#canvas'],
   ['Board', 'board.html', '.react-flow'],
   ['Poker', 'poker.html', '.game'],

@@ -1,0 +1,57 @@
+import { byId, setText } from '../view/element.ts';
+import { Cluster, type Incident } from './cluster.ts';
+import { drawLog, drawTimeline } from './history.ts';
+import type { Election } from './member.ts';
+import { drawStage } from './stage.ts';
+
+const TICK_MS = 200;
+
+const ELECTIONS = {
+  oldest: 'When members lose their leader, the oldest of them takes over.',
+  highest: 'Members take over in the order of their ids, from Eve down to Ada.',
+  quorum: 'A leader needs a majority, 3 of the 5, to keep renewing its permission.',
+};
+
+const settings = byId<HTMLFormElement>('settings');
+let cluster = startCluster();
+draw();
+setInterval(tick, TICK_MS);
+
+settings.addEventListener('change', () => {
+  cluster.close();
+  cluster = startCluster();
+  draw();
+});
+
+for (const button of byId('faults').children) {
+  button.addEventListener('click', () => {
+    if (button.id === 'split' && cluster.isSplit) cluster.end();
+    else cluster.inject(button.id as Incident['kind']);
+    draw();
+  });
+}
+
+// All five members were frozen in the back/forward cache, which is no fault that the page explains.
+addEventListener('pageshow', ({ persisted }) => persisted && location.reload());
+
+function startCluster(): Cluster {
+  const choices = new FormData(settings);
+  const election = choices.get('election') as Election;
+  const hasFence = choices.get('fence') === 'on';
+
+  const log = hasFence ? 'The log rejects writes from older epochs.' : 'The log accepts any write.';
+  setText(byId('rules'), `${ELECTIONS[election]} ${log}`);
+  return new Cluster({ election, hasFence });
+}
+
+function draw(): void {
+  drawStage(cluster);
+  drawTimeline(cluster);
+  drawLog(cluster.log);
+}
+
+function tick(): void {
+  cluster.tick();
+  // A member that has just resumed has yet to write, and the sentence would briefly leave that out.
+  setTimeout(draw);
+}
