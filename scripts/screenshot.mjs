@@ -1,11 +1,15 @@
-// `npm run screenshot` captures the demo's first page just after a failover, for the README.
+// `npm run screenshot` captures the demo's first page for the README, and its election page for the
+// quorum guide.
 import path from 'node:path';
 import { chromium } from 'playwright-core';
 import { headlessOptions } from '../test-support/browsers/chromium-options.mjs';
 import { command } from '../test-support/programs/command.mjs';
 import { root, tool } from '../test-support/programs/workspace.mjs';
 
-const OUTPUT = 'docs/public/demo.png';
+const PICTURES = [
+  { address: '', output: 'docs/public/demo.png', stage: stageFailover, height: 720 },
+  { address: 'election.html', output: 'docs/public/election.png', stage: stageSplit, height: 705 },
+];
 const TIMEOUT_MS = 180_000;
 
 async function run(script, ...args) {
@@ -22,6 +26,13 @@ async function stageFailover(page) {
   await page.locator('#lines .live').waitFor();
 }
 
+/** Splits the network, and waits until the two jobs have overlapped for ten seconds. */
+async function stageSplit(page) {
+  await page.locator('#log', { hasText: /\d\d writes/ }).waitFor();
+  await page.getByRole('button', { name: 'Split the network' }).click();
+  await page.locator('#totals', { hasText: /2\d stale/ }).waitFor();
+}
+
 const packages = ['room', 'yjs', 'react'].map((name) => `packages/${name}`);
 await run(tool('typescript', 'tsc'), '-b', ...packages);
 await run(tool('vite', 'vite'), 'build', 'demo', '--logLevel', 'warn');
@@ -30,14 +41,18 @@ const { startDemo } = await import('../demo/server.mjs');
 const demo = await startDemo({ port: 0 });
 const browser = await chromium.launch(headlessOptions());
 try {
-  const viewport = { width: 1240, height: 720 };
-  const page = await browser.newPage({ viewport, colorScheme: 'dark', reducedMotion: 'reduce' });
-  page.setDefaultTimeout(TIMEOUT_MS);
-  await page.goto(`http://localhost:${demo.port}/`);
-  await stageFailover(page);
-  await page.mouse.move(0, 0);
-  await page.screenshot({ path: path.join(root, OUTPUT), fullPage: true });
-  console.log(`Wrote ${OUTPUT}`);
+  for (const { address, output, stage, height } of PICTURES) {
+    const viewport = { width: 1240, height };
+    const page = await browser.newPage({ viewport, colorScheme: 'dark', reducedMotion: 'reduce' });
+    page.setDefaultTimeout(TIMEOUT_MS);
+    await page.goto(`http://localhost:${demo.port}/${address}`);
+    await stage(page);
+
+    await page.mouse.move(0, 0);
+    await page.screenshot({ path: path.join(root, output) });
+    await page.close();
+    console.log(`Wrote ${output}`);
+  }
 } finally {
   await browser.close();
   await demo.close();
