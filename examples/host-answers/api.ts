@@ -1,9 +1,11 @@
 import type { Question } from './questions.ts';
 
-export class SignedOutError extends Error {}
+class SignedOutError extends Error {
+  override name = 'SignedOutError';
+}
 
-export async function fetchAnswer({ id, text }: Question): Promise<string> {
-  const response = await fetch('/api/answers', {
+export async function fetchAnswer(user: string, { id, text }: Question): Promise<string> {
+  const response = await fetch(`/api/answers?user=${encodeURIComponent(user)}`, {
     method: 'POST',
     headers: { 'idempotency-key': id },
     body: text,
@@ -11,8 +13,8 @@ export async function fetchAnswer({ id, text }: Question): Promise<string> {
     signal: AbortSignal.timeout(30_000), // not the term's signal, which a reconnect can abort
   });
 
-  if (response.status === 401 || isLoginPage(response)) throw new SignedOutError('Signed out');
-  if (response.status === 400) return 'This question was refused.'; // a retry would not help
+  if ([401, 403].includes(response.status) || isLoginPage(response)) throw new SignedOutError();
+  if ([400, 413, 422].includes(response.status)) return 'This question was refused.'; // final
   if (!response.ok) throw new Error(`The API responded with status ${response.status}`);
   return (await response.json()).answer;
 }

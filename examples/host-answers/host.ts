@@ -1,5 +1,5 @@
 import type { Term } from '@doyen/room';
-import { fetchAnswer, SignedOutError } from './api.ts';
+import { fetchAnswer } from './api.ts';
 import type { Question, QuestionRoom } from './questions.ts';
 
 // This is outside the job, or a restart would repeat the requests that are still running.
@@ -11,10 +11,10 @@ export async function answerQuestions(room: QuestionRoom, { signal, sleep }: Ter
   async function send(question: Question) {
     busy.add(question.id);
     try {
-      const answer = await fetchAnswer(question);
+      const answer = await fetchAnswer(room.user, question);
       await room.actions.answer({ id: question.id, answer });
     } catch (error) {
-      if (error instanceof SignedOutError) isSignedOut = true;
+      if ((error as Error).name === 'SignedOutError') isSignedOut = true;
       else console.warn(error);
     }
     setTimeout(() => busy.delete(question.id), 10_000); // allows a retry

@@ -1,5 +1,11 @@
 import { type SharedContext, shared } from '@doyen/core/shared';
 
+/** Check for this by its name, because an error from the leader is a copy without its class. */
+class SignedOutError extends Error {
+  override name = 'SignedOutError';
+  override message = 'The user has to log in again.';
+}
+
 /** Returns the ID of whoever is logged in now, which can change while a page is open. */
 export function currentUser(): string | undefined {
   const id = document.cookie.match(/(?:^|; )user=([^;]+)/)?.[1];
@@ -8,14 +14,14 @@ export function currentUser(): string | undefined {
 
 async function requestToken(user: string): Promise<string> {
   // A tab that the previous user has left open must not spend the next user's refresh token.
-  if (currentUser() !== user) throw new Error('The user has to log in again.');
+  if (currentUser() !== user) throw new SignedOutError();
 
   const response = await fetch('/api/refresh', {
     method: 'POST',
     keepalive: true, // stores the new cookie even if this tab closes
     signal: AbortSignal.timeout(10_000), // every tab waits for this request
   });
-  if (response.status === 401) throw new Error('The user has to log in again.');
+  if (response.status === 401) throw new SignedOutError();
   if (!response.ok) throw new Error(`/api/refresh responded with ${response.status}`);
   return (await response.json()).access;
 }

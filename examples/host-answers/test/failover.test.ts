@@ -19,7 +19,7 @@ test('a new host gets the answer that the previous one was waiting for', async (
 
   // The first host never receives its response, however slowly this test runs.
   let withheld: string | undefined;
-  await host.route('**/api/answers', async (route) => {
+  await host.route('**/api/answers?*', async (route) => {
     withheld = (await (await route.fetch()).json()).answer;
   });
   await guest.fill('input', 'Should we ship on Friday?');

@@ -18,6 +18,7 @@ const status = (status: number) => () => new Response('Sorry', { status });
 const loginPage = () => new Response('Log in', { headers: { 'content-type': 'text/html' } });
 const redirect = () => Object.defineProperty(Response.error(), 'type', { value: 'opaqueredirect' });
 const networkError = () => Promise.reject(new TypeError('Failed to fetch'));
+const tokenRefused = () => Promise.reject(Object.assign(new Error(), { name: 'SignedOutError' }));
 const hang = () => new Promise<never>(() => undefined);
 const slowly = (ms: number) => () => sim.sleep(ms).then(() => Response.json({ answer: 'Yes' }));
 
@@ -41,6 +42,7 @@ beforeEach(async () => {
 
 test.each([
   { name: 'a 400', reply: status(400), attempts: 1, outcome: 'This question was refused.' },
+  { name: 'a 422', reply: status(422), attempts: 1, outcome: 'This question was refused.' },
   { name: 'a 500', reply: status(500), attempts: 6, outcome: 'Yes' },
   { name: 'a network error', reply: networkError, attempts: 6, outcome: 'Yes' },
   { name: 'no response', reply: hang, attempts: 2, outcome: 'Yes' },
@@ -62,6 +64,8 @@ test.each([
 
 test.each([
   { name: 'a 401', reply: status(401) },
+  { name: 'a 403', reply: status(403) },
+  { name: 'an error from the token recipe', reply: tokenRefused },
   { name: 'a login page', reply: loginPage },
   { name: 'a redirect', reply: redirect },
 ])('a host that gets $name is replaced', async ({ reply }) => {
@@ -114,7 +118,7 @@ test('a request outlives the term that a returning guest ends', async () => {
 /** Runs a member's own copy of the job's module, in virtual time. */
 function open(member: string): QuestionRoom {
   const globals = {
-    fetch: (_url: string, init: RequestInit) => fetchAs(member, init),
+    fetch: (url: string, init: RequestInit) => fetchAs(userIn(url), init),
     setTimeout: (callback: () => void, ms: number) => sim.sleep(ms).then(callback),
     AbortSignal: { timeout },
     console: { warn: () => undefined },
@@ -124,9 +128,14 @@ function open(member: string): QuestionRoom {
 
   const node = sim.node(member);
   const { initial, ...options } = definition;
-  const room = replicated(node, 'questions', initial, options);
+  const room = replicated(node, 'questions', initial, { ...options, user: member });
   void node.leadership.lead((term) => answerQuestions(room, term));
   return room as QuestionRoom;
+}
+
+/** The server needs the page's user, to refuse a tab that now has another person's cookie. */
+function userIn(url: string): string {
+  return String(new URL(url, 'http://localhost').searchParams.get('user'));
 }
 
 function fetchAs(member: string, { body, signal }: RequestInit): Promise<Response> {

@@ -54,7 +54,9 @@ function rotateTokens(): RequestListener {
 }
 
 const renew = (page: Page, refused: string, user = 'ada') =>
-  page.evaluate(`login('${user}').api.renew('${refused}').catch((error) => error.message)`);
+  page.evaluate(
+    `login('${user}').api.renew('${refused}').catch((error) => error.name === 'SignedOutError' ? error.name : error.message)`,
+  );
 
 it('the next leader refreshes with the newest token', async () => {
   const { leader, follower } = await openTabs(SNIPPET, rotateTokens());
@@ -80,7 +82,7 @@ it("the previous user's leader does not spend the next user's refresh token", as
   await leader.evaluate(
     "users.storeUser(new User({ refresh_token: '1', profile: { sub: 'bob' } }))",
   );
-  expect(await renew(follower, 'access 1')).toBe('The user has to log in again.');
+  expect(await renew(follower, 'access 1')).toBe('SignedOutError');
   expect(await renew(leader, '', 'bob')).toBe('access 2');
 });
 

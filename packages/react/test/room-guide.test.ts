@@ -30,13 +30,14 @@ function run<Result>(code: string, scope: object): Result {
 test("the host's job sends each later question once", async () => {
   const fetch = vi.fn(async () => Response.json({ answer: 'Yes' }));
   vi.stubGlobal('fetch', fetch);
+  const secret = createSecret();
   const code = `${guide('useLead(')} return room;`;
   const { result } = renderHook(() =>
-    run<QuestionRoom | undefined>(code, { useLead, answerQuestions }),
+    run<QuestionRoom | undefined>(code, { useLead, answerQuestions, user: 'ada', secret }),
   );
   await waitFor(() => expect(result.current?.node.leadership.isSelf).toBe(true));
 
-  const guest = await joinRoom({ ...definition, cluster: 'questions', signaling });
+  const guest = await joinRoom({ ...definition, cluster: 'questions', secret, signaling });
   for (const text of ['Tea?', 'Milk?']) {
     await guest.actions.ask(text);
     await waitFor(() =>
