@@ -7,9 +7,9 @@ import { drawStage } from './stage.ts';
 const TICK_MS = 200;
 
 const ELECTIONS = {
-  oldest: 'When members lose their leader, the oldest of them takes over.',
+  oldest: 'When members lose their leader, the one that joined first takes over.',
   highest: 'Members take over in the order of their ids, from Eve down to Ada.',
-  quorum: 'A leader needs a majority, 3 of the 5, to keep renewing its permission.',
+  quorum: 'A quorum is a majority: a leader stops unless 3 of the 5 keep confirming it.',
 };
 
 const settings = byId<HTMLFormElement>('settings');

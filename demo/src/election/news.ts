@@ -38,14 +38,15 @@ function problemNews(problem: unknown): News {
 }
 
 /** For whatever the visitor's last fault does not explain. */
-function plainNews({ timeline: { jobs } }: Cluster): News {
+function plainNews({ timeline: { jobs }, log }: Cluster): News {
   const [job] = jobs;
   if (!job) return { sentence: 'Nobody runs the job.', detail: 'An election is under way.' };
   if (jobs.length > 1) return splitBrainNews(jobs);
 
+  const next = log.fence ? 'pausing the leader' : 'splitting the network';
   return {
     sentence: `${job.member} is the leader in epoch ${job.epoch}, so only ${job.member} runs the job.`,
-    detail: 'Each new leader gets a higher epoch. Try splitting the network.',
+    detail: `A term is one leader’s turn, and its epoch is its number. Try ${next}.`,
   };
 }
 
@@ -67,7 +68,7 @@ function crashNews(cluster: Cluster, incident: Incident): News {
   }
 
   const [job] = cluster.timeline.jobs;
-  const detail = 'Another election may treat a returning member differently.';
+  const detail = 'Choose another kind of election above, and crash again.';
   if (cluster.election === 'highest' && job?.member === victim.name) {
     const sentence = `${victim.name} is back and leads again in epoch ${job.epoch}, because it has a higher id.`;
     return { sentence, detail };
@@ -91,7 +92,8 @@ function splitNews(cluster: Cluster, incident: Incident): News {
   if (rejected?.outcome === 'rejected') {
     return {
       sentence: `Both sides elected a leader, but the fence rejected ${describe(rejected)}, so ${rejected.member} stopped.`,
-      detail: 'A fence does not pick a side, so that one is waiting to try a higher epoch',
+      detail:
+        'A fence keeps the writes in order, but the sides take turns. The rejected one is waiting to start a new epoch',
       waitingSince: rejected.at,
     };
   }
@@ -109,8 +111,9 @@ function splitNews(cluster: Cluster, incident: Incident): News {
   if (successor.from < job.to || successor !== jobs[0]) return plainNews(cluster);
 
   return {
-    sentence: `${victim.name} stopped ${seconds(successor.from - job.to)} before ${successor.member} started, because only one side can have a majority.`,
-    detail: 'That is what a quorum is for. Now heal the network, and pause the leader.',
+    sentence: `${victim.name} stopped ${seconds(successor.from - job.to)} before ${successor.member} started, because only the side with 3 of 5 members has a majority.`,
+    detail:
+      'A quorum prevents split brain. Is that enough? Heal the network, and pause the leader.',
   };
 }
 
@@ -118,7 +121,7 @@ function splitBrainNews(jobs: readonly Span[]): News {
   const names = jobs.map(({ member }) => member).join(' and ');
   return {
     sentence: `Split brain: ${names} are running the job at once, because each side thinks that the other has failed.`,
-    detail: 'Heal the network, or try the same with a quorum.',
+    detail: 'Heal the network. Then choose Quorum, and split it again.',
   };
 }
 
@@ -129,7 +132,8 @@ function healNews(cluster: Cluster, incident: Incident, healedAt: number): News 
     return { sentence: 'The network has healed.', detail, waitingSince: healedAt };
   }
 
-  const detail = 'Now try pausing the leader.';
+  const detail =
+    cluster.election === 'quorum' ? 'Now pause the leader.' : 'Now choose Quorum, and split again.';
   if (job === incident.job) {
     return { sentence: `The network healed before anyone replaced ${job.member}.`, detail };
   }
@@ -149,14 +153,16 @@ function pauseNews(cluster: Cluster, incident: Incident): News {
   if (write?.outcome === 'rejected') {
     return {
       sentence: `${write.member} woke up, but the fence rejected ${describe(write)}, because it had already seen epoch ${write.highestEpoch}.`,
-      detail: 'That is what a fence is for: an old leader cannot overwrite newer work.',
+      detail:
+        'A fence keeps stale writes out. To see what it cannot do, split the network without a quorum.',
     };
   }
 
   if (write) {
     return {
       sentence: `${write.member} woke up, and ${describe(write)} got in after epoch ${write.highestEpoch}, because the log has no fence.`,
-      detail: 'Not even a quorum can stop a write that is under way. Try the same with a fence.',
+      detail:
+        'Not even a quorum can stop a write that is under way. Choose Fence, and pause again.',
     };
   }
 
@@ -176,8 +182,8 @@ function pauseNews(cluster: Cluster, incident: Incident): News {
 function failoverWait({ election }: Cluster, { victim, at }: Incident) {
   const detail =
     election === 'quorum'
-      ? `The others are waiting until ${victim.name}’s permission to lead has run out, and will then vote`
-      : `The others are waiting for a heartbeat, in case ${victim.name} is only slow`;
+      ? `The others are waiting until ${victim.name}’s last confirmation has run out, and will then vote`
+      : `The others are waiting to hear from ${victim.name}, in case it is only slow`;
   return { detail, waitingSince: at };
 }
 
