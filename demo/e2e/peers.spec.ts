@@ -34,6 +34,43 @@ test('Close, Crash and Hang on a leading peer each cause a failover that loses n
   }
 });
 
+for (const place of ['the same browser', 'another browser']) {
+  test(`a tab in ${place} takes over as soon as the first tab closes with its peers`, async ({
+    tabs,
+  }) => {
+    const query = '?picture=small&tile=128&iterations=20';
+    const first = await tabs.open({ query });
+    await expect.poll(() => first.members()).toHaveLength(3);
+    await first.hasCompleted();
+    const tiles = await acceptedTiles(first);
+
+    const browser = place === 'the same browser' && { context: first.page.context() };
+    const second = await tabs.open({ query, ...browser });
+    await expect.poll(() => second.members()).toHaveLength(6);
+    await second.hasCompleted();
+    await expect.poll(async () => (await second.leadership()).leader).toBe(await first.id());
+
+    // A time limit would fail on a loaded machine. What makes a failover slow is waiting for one
+    // of the closed tab's peers, which cannot happen if only the two tabs are candidates.
+    const candidates = () =>
+      second.page.evaluate(() =>
+        globalThis.doyen?.members.filter(({ candidate }) => candidate).map(({ id }) => id),
+      );
+    await expect.poll(candidates).toEqual([await first.id(), await second.id()].sort());
+    const { epoch } = await second.leadership();
+
+    await first.page.close();
+    await expect.poll(async () => (await second.leadership()).epoch).toBeGreaterThan(epoch);
+    expect(await acceptedTiles(second)).toEqual(tiles);
+
+    // With one tab left, a peer leads again.
+    await expect(second.page.locator('[data-peer] .badge.leader:visible')).toHaveCount(1);
+    const { revision, total } = await second.progress();
+    await second.click('New picture');
+    await second.hasDone(total, revision + 1);
+  });
+}
+
 test('a peer works for another browser’s leader in a private room', async ({ tabs }) => {
   const room = { cluster: `room=${createSecret()}`, query: ENDLESS_WORK };
   const [leader, host] = [await tabs.open(room), await tabs.open(room)];

@@ -5,6 +5,7 @@ import { broadcastChannel } from '@doyen/core/transport';
 import { Computation } from '../computation/computation.ts';
 import { renderTile } from '../rendering/mandelbrot.ts';
 import { runInSlices } from '../rendering/time-slicing.ts';
+import { deferToTabs } from './candidacy.ts';
 import type { PeerCommand, PeerReport, PeerStatus } from './peer.ts';
 
 const work = new AbortController();
@@ -19,6 +20,7 @@ async function run({ id, address, network }: PeerCommand & { type: 'join' }): Pr
   const { cluster, secret, picture } = address;
   const transport = broadcastChannel({ name: network, ...(secret !== null && { secret }) });
   const node = await join({ id, cluster, transport });
+  deferToTabs(node, network);
   const computation = new Computation(node, picture);
   const { leadership } = node;
   const reportLeadership = () => send({ type: 'leadership', isSelf: leadership.isSelf });
