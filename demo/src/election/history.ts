@@ -6,8 +6,8 @@ import { WINDOW_MS } from './timeline.ts';
 
 const OUTCOMES = {
   written: '',
-  stale: ' got in, although stale',
-  rejected: ' rejected by the fence',
+  stale: ' (stale, got in)',
+  rejected: ' (rejected)',
 };
 const SHOWN_ROWS = 6;
 /** With reduced motion, the timeline jumps by this much instead of scrolling. */

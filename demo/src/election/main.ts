@@ -7,8 +7,9 @@ import { drawStage } from './stage.ts';
 const TICK_MS = 200;
 
 const ELECTIONS = {
-  oldest: 'When members lose their leader, the one that joined first takes over.',
-  highest: 'Members take over in the order of their ids, from Eve down to Ada.',
+  oldest: 'The first to join leads, and one that steps down goes to the back of the line.',
+  highest:
+    'The highest id leads, but one that steps down or loses a split goes to the back of the line.',
   quorum: 'A quorum is a majority: a leader stops unless 3 of the 5 keep confirming it.',
 };
 

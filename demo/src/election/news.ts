@@ -14,7 +14,8 @@ export interface News {
 
 export function newsOf(cluster: Cluster): News {
   const { problem, incident } = cluster;
-  if (problem) return problemNews(problem);
+  // A split needs no new connections, and the page learns that a problem is over only when it heals.
+  if (problem && !cluster.isSplit) return problemNews(problem);
 
   if (incident?.kind === 'crash') return crashNews(cluster, incident);
   if (incident?.kind === 'pause') return pauseNews(cluster, incident);
@@ -32,7 +33,9 @@ export function newsOf(cluster: Cluster): News {
 function problemNews(problem: unknown): News {
   const isBlocked = Object(problem).code === 'peer-unreachable';
   return {
-    sentence: isBlocked ? 'This browser or network blocks WebRTC connections.' : explain(problem),
+    sentence: isBlocked
+      ? 'The members cannot connect yet, so this browser or network may block WebRTC.'
+      : explain(problem),
     detail: 'The members need WebRTC and the demo’s signaling server to reach each other.',
   };
 }
@@ -59,7 +62,10 @@ function crashNews(cluster: Cluster, incident: Incident): News {
     };
   }
 
-  if (successor && !cluster.isSettled) {
+  // A returning member with a higher id follows its successor for a moment, and then takes over.
+  const [job] = cluster.timeline.jobs;
+  const outranks = cluster.election === 'highest' && successor && victim.name > successor.member;
+  if (successor && (!cluster.isSettled || (outranks && job === successor))) {
     return {
       sentence: `${successor.member} took over in epoch ${successor.epoch}, ${seconds(successor.from - at)} after ${victim.name} crashed.`,
       detail: `Waiting for ${victim.name} to restart and rejoin`,
@@ -67,20 +73,22 @@ function crashNews(cluster: Cluster, incident: Incident): News {
     };
   }
 
-  const [job] = cluster.timeline.jobs;
   const detail = 'Choose another kind of election above, and crash again.';
-  if (cluster.election === 'highest' && job?.member === victim.name) {
-    const sentence = `${victim.name} is back and leads again in epoch ${job.epoch}, because it has a higher id.`;
+  if (outranks && job?.member === victim.name) {
+    const sentence = `${victim.name} is back and leads again in epoch ${job.epoch}, because it has a higher id than ${successor.member}.`;
     return { sentence, detail };
   }
   if (!job || job !== successor) return plainNews(cluster);
 
   const reason = {
-    oldest: ', because a restarted member is the youngest',
-    quorum: ', because voters stay with a leader that works',
-    highest: ' for now',
+    oldest: 'a restarted member is the youngest',
+    quorum: 'voters stay with a leader that works',
+    highest: `${job.member} has a higher id`,
   }[cluster.election];
-  return { sentence: `${victim.name} is back and follows ${job.member}${reason}.`, detail };
+  return {
+    sentence: `${victim.name} is back and follows ${job.member}, because ${reason}.`,
+    detail,
+  };
 }
 
 function splitNews(cluster: Cluster, incident: Incident): News {
@@ -136,6 +144,10 @@ function healNews(cluster: Cluster, incident: Incident, healedAt: number): News 
     cluster.election === 'quorum' ? 'Now pause the leader.' : 'Now choose Quorum, and split again.';
   if (job === incident.job) {
     return { sentence: `The network healed before anyone replaced ${job.member}.`, detail };
+  }
+  if (!incident.successor || incident.successor.from > healedAt) {
+    const sentence = `The network healed, and the members elected ${job.member} in epoch ${job.epoch}.`;
+    return { sentence, detail };
   }
   if (incident.minority.includes(job.member)) {
     if (lastLateWrite(cluster, incident)?.outcome !== 'rejected') return plainNews(cluster);
