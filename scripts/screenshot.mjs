@@ -23,7 +23,8 @@ async function stageFailover(page) {
   await page.locator('[data-role=leader] .received', { hasText: /\d\d/ }).waitFor();
   await page.getByRole('button', { name: 'Crash leader' }).click();
   await page.getByText('took over').waitFor();
-  await page.locator('#lines .live').waitFor();
+  // The line to the middle tab is vertical, and without a width it never counts as visible.
+  await page.locator('#lines .live').waitFor({ state: 'attached' });
 }
 
 /** Splits the network, and waits until the two jobs have overlapped for ten seconds. */
