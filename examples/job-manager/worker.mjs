@@ -26,6 +26,11 @@ export async function startWorker({ id, voters, voteFile, transport, checkpoints
   node.leadership.addEventListener('change', ({ leader, epoch }) => {
     emit({ type: 'leader', leader: leader?.id ?? null, epoch });
   });
+  // Without a listener, Doyen logs each fault. `manage()` reports a rejected write itself.
+  node.addEventListener('fault', ({ code, message, cause }) => {
+    if (!(cause instanceof FencedError)) emit({ type: 'fault', code, message });
+  });
+
   // `lead()` opens the fence before each run, which blocks writes from older terms. If the store is
   // down, the run throws, and the next one resumes from the last checkpoint.
   const finished = node.leadership.lead((term) => manage(term, { id, checkpoints, emit }), {

@@ -20,6 +20,7 @@ const TEXTS = {
     `fails to write step ${step}, epoch ${epoch}: ${verdict}, the fence is at epoch ${highestEpoch}`,
   lost: ({ epoch, reason }) => `is no longer the job manager, epoch ${epoch}: ${reason}`,
   finished: ({ epoch }) => `has finished the job, epoch ${epoch}`,
+  fault: ({ code, message }) => `reports ${code}: ${message}`,
   // Injected network faults.
   held: ({ from }) => `delays a write from ${from} to the store`,
   cut: ({ one, others }) => `is partitioned between ${one} and ${others.join(', ')}`,

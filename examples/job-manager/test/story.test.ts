@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -6,6 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { command } from '../../../test-support/programs/command.mjs';
 
 const start = fileURLToPath(new URL('../start.mjs', import.meta.url));
+const README = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
 
 // These runs mostly wait for the failure detector, so they can be concurrent.
 describe.concurrent.each([
@@ -44,6 +45,13 @@ describe.concurrent.each([
     const answers = matches(output, /^answers 412 Precondition Failed, Doyen-Fence-High: (\d+)$/);
     expect(answers).toEqual(Array(denials).fill(['store', highestEpoch]));
     expect(output).toMatch(/^Steps {4}24 written of 24: 1–8 by /m);
+
+    // Anything else, such as a stack trace, would look like a crash.
+    const [story = ''] = output.split('\n\nSteps');
+    expect(story.split('\n').filter((line) => linesOf(line).length === 0)).toEqual([]);
+    const transcript = linesOf(README).filter((line) => denials > 0 || !line.startsWith('store'));
+    expect(transcript.length).toBeGreaterThanOrEqual(plot.length);
+    expect(linesOf(story).map(shapeOf)).toEqual(expect.arrayContaining(transcript.map(shapeOf)));
   });
 });
 
@@ -75,6 +83,11 @@ async function runStory(options: readonly string[]) {
 function linesOf(output: string): string[] {
   const lines = output.split('\n').map((line) => /^ *[\d.]+ s {2}(\w+) +(.*)$/.exec(line));
   return lines.flatMap((line) => (line ? [`${line[1]} ${line[2]}`] : []));
+}
+
+/** Hides what varies between runs: names, numbers, and the reason why a term has ended. */
+function shapeOf(line: string): string {
+  return line.replaceAll(/\b(ada|bob|eve|\d+)\b/g, '_').replace(/: [\w-]+$/, '');
 }
 
 /** Returns the process name and capture groups of each matching line. */
