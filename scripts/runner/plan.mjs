@@ -33,14 +33,14 @@ export function parseSelection(args) {
 
 /**
  * Decides which suites run. A suite with unmet requirements is `blocked`, which is a failure, if it
- * was requested by its name, `all` or `extra`. Otherwise it is `unavailable`, as is one that needs
- * a newer Node unless it was named. Suites that were not selected are `omitted`.
+ * was requested by its name. Otherwise it is `unavailable`, which is a skip. Suites that were not
+ * selected are `omitted`.
  *
  * @param {Suite[]} suites
  * @param {Selection} selection
  */
 export async function plan(suites, selection) {
-  const { all, extra, names = [] } = selection;
+  const { names = [] } = selection;
   const { selected, omitted } = select(suites, selection);
   const missing = await findMissing(programsOf(selected));
 
@@ -50,9 +50,8 @@ export async function plan(suites, selection) {
   for (const suite of selected) {
     const { name } = suite;
     const reason = unmetRequirements(suite, missing).join(' ');
-    const isRequired = names.includes(name) || ((all || extra) && !isNodeTooOld(suite));
     if (!reason) runnable.push(suite);
-    else if (isRequired) blocked.push({ name, reason });
+    else if (names.includes(name)) blocked.push({ name, reason });
     else unavailable.push({ name, reason });
   }
   return { runnable, blocked, unavailable, omitted };
@@ -114,14 +113,13 @@ function testFilesOf(name) {
     .map((file) => path.join(folder, file));
 }
 
-const isNodeTooOld = ({ minNode = 0 }) => Number.parseInt(process.versions.node, 10) < minNode;
-
-function unmetRequirements({ programs = [], needsRoot, minNode }, missing) {
+function unmetRequirements({ programs = [], needsRoot, minNode = 0 }, missing) {
   const advice = programs
     .filter((program) => missing.includes(program))
     .map((program) => program.advice);
   if (needsRoot && !canCreateNamespaces)
     advice.push('Run it as root on Linux: it creates network namespaces.');
-  if (isNodeTooOld({ minNode })) advice.push(`Run it on Node ${minNode} or later.`);
+  if (Number.parseInt(process.versions.node, 10) < minNode)
+    advice.push(`Run it on Node ${minNode} or later.`);
   return advice;
 }

@@ -32,8 +32,7 @@ import {
  * which is too many for tests that mostly wait.
  * @property {import('../../test-support/programs/program.mjs').Program[]} [programs]
  * @property {boolean} [needsRoot]
- * @property {number} [minNode] The oldest major version of Node that it runs on. An older one omits
- * it, unless it is named.
+ * @property {number} [minNode] The oldest major version of Node that it runs on.
  * @property {string[]} [filters] Limits a run to the files with these paths. Set by plan.mjs.
  */
 

@@ -94,8 +94,10 @@ describe.runIf(process.platform === 'linux')('.ci/run', () => {
       .trim()
       .split('\n')
       .map((line) => select(SUITES, parseSelection(line.split(' '))).selected);
-    const ran = [...oldest.filter(({ minNode }) => !minNode), ...newest];
-    expect(new Set(ran)).toEqual(new Set(SUITES.filter(({ tier }) => tier !== 'extra')));
+    expect(oldest.filter(({ minNode }) => minNode)).toEqual([]);
+    expect(new Set([...oldest, ...newest])).toEqual(
+      new Set(SUITES.filter(({ tier }) => tier !== 'extra')),
+    );
   });
 
   test('a full run repeats the failures of its first part at the end', async () => {

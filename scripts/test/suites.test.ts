@@ -79,21 +79,29 @@ describe('suite selection', () => {
     });
   });
 
-  test.each([{ all: true }, { names: ['fast', 'slow', 'external'] }])(
-    'with %j, a missing program fails only the suite that needs it',
-    async (selection) => {
-      expect(await plan(suites, selection)).toMatchObject({
-        runnable: [fast, slow],
-        blocked: [advice],
-      });
-    },
-  );
+  test('a missing program fails only a named suite that needs it', async () => {
+    expect(await plan(suites, { names: ['fast', 'slow', 'external'] })).toMatchObject({
+      runnable: [fast, slow],
+      blocked: [advice],
+    });
+  });
 
-  test('a suite that needs a newer Node fails only if it is named', async () => {
-    const future = [{ ...fast, minNode: 999 }];
-    const verdict = [{ name: 'fast', reason: 'Run it on Node 999 or later.' }];
-    expect(await plan(future, { all: true })).toMatchObject({ blocked: [], unavailable: verdict });
-    expect(await plan(future, { names: ['fast'] })).toMatchObject({ blocked: verdict });
+  test('--all leaves out what this machine cannot run, and says why', async () => {
+    const future = { name: 'future', minNode: 999 };
+    expect(await plan([...suites, future], { all: true })).toMatchObject({
+      runnable: [fast, slow],
+      blocked: [],
+      unavailable: [advice, { name: 'future', reason: 'Run it on Node 999 or later.' }],
+    });
+  });
+
+  test('npm test ends by counting such a suite as skipped, which fails .ci/run', async () => {
+    const others = SUITES.filter(({ name }) => name !== 'nat');
+    const args = ['scripts/test.mjs', '--all', ...others.map(({ name }) => `--except=${name}`)];
+    const env = { PATH: '', DOYEN_COTURN: undefined };
+    const options = { cwd: root, env, limitMs: 50_000, quiet: true };
+    const { output } = await command(process.execPath, args, options);
+    expect(output).toMatch(/^skipped: nat: .*turnserver was not found.*\n.*, 1 skipped\n$/m);
   });
 
   test.each(['fats', '--except=fats'])('rejects %s and lists the known suites', (arg) => {
@@ -138,9 +146,8 @@ describe('package selection', () => {
     });
   });
 
-  test('a missing program is a failure if its suite is named, or with --all', async () => {
+  test('a missing program is a failure if its suite is named', async () => {
     expect((await plan(suites, { names: ['react', 'external'] })).blocked).toEqual([advice]);
-    expect((await plan(suites, { names: ['react'], all: true })).blocked).toEqual([advice]);
   });
 
   test('limits named suites to the package, except for scripts', () => {
