@@ -78,3 +78,25 @@ jobs:
           package-manager-cache: false
       - run: npm test
       - run: npm test -- io native
+
+  # Nobody has run the tests on these systems yet, so a failure must not block a release.
+  other-systems:
+    name: npm test on ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 40
+    continue-on-error: true
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "24"
+          package-manager-cache: false
+      # A job that times out is canceled, which `continue-on-error` does not cover.
+      - run: npm test
+        timeout-minutes: 30
