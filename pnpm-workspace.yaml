@@ -4,6 +4,10 @@ packages:
   - docs
   - bench
   - examples/*
+  # These declare the heavy tools that they run. Every installation includes the root's dependencies,
+  # so `npm start` would download the tools if they were declared there.
+  - scripts
+  - test-support
 # Bun's install script moves its binary into place.
 onlyBuiltDependencies:
   - bun

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import os from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { command, exitOnSignal } from '../test-support/programs/command.mjs';
-import { install, root, tool } from '../test-support/programs/workspace.mjs';
+import { exitOnSignal } from '../test-support/programs/command.mjs';
+import { compile, install, root } from '../test-support/programs/workspace.mjs';
 
 const PARTS = [
   'sizes',
@@ -35,7 +35,6 @@ const PARTS = [
 ];
 /** These wait for minutes and then pass or fail, so they run only when they are named. */
 const LONG_CHECKS = ['hidden-room', 'quiet-object'];
-const BUILD_LIMIT_MS = 120_000;
 
 async function main() {
   const args = process.argv.slice(2);
@@ -68,12 +67,7 @@ async function run(part, options) {
 /** Benchmarks measure the built packages, which is what users run. */
 async function build() {
   if (!(await install())) throw new Error('The dependencies could not be installed.');
-  const packages = ['room', 'yjs'].map((name) => `packages/${name}`);
-  const { code } = await command(process.execPath, [tool('typescript', 'tsc'), '-b', ...packages], {
-    cwd: root,
-    limitMs: BUILD_LIMIT_MS,
-  });
-  if (code !== 0) throw new Error('The packages do not compile.');
+  if (!(await compile('room', 'yjs'))) throw new Error('The packages do not compile.');
 }
 
 function printMachine(args) {

@@ -1,4 +1,11 @@
-import { BASE, buildPreview, servePreview } from '../docs/tools/preview.mjs';
+import { once } from 'node:events';
+import {
+  BASE,
+  buildPreview,
+  installPreview,
+  isPreviewInstalled,
+  servePreview,
+} from '../docs/tools/preview.mjs';
 
 const HEAD = `<!doctype html><html lang="en"><title>Doyen documentation</title>
 <meta name="viewport" content="width=device-width">`;
@@ -6,6 +13,12 @@ const NOTICE = `${HEAD}<meta name="color-scheme" content="light dark">
 <style>main { max-width: 32rem; margin: 25vh auto; padding: 1rem; font: 1rem/1.5 system-ui }</style>`;
 const UNTIL_BUILT = `while ((await fetch(location.href, { method: 'HEAD' })).status === 202)
   await new Promise((resolve) => setTimeout(resolve, 500));`;
+const INSTALLING = `${NOTICE}<main><h1>Installing the documentation’s tools</h1>
+<p>This happens only once, and the terminal shows its progress. The page will open here.</p>
+<progress aria-label="Installing"></progress></main>
+<script type="module">while ((await fetch(location.href, { method: 'HEAD' })).status === 503)
+  await new Promise((resolve) => setTimeout(resolve, 500));
+location.reload();</script>`;
 const BUILDING = `${NOTICE}<main><h1>Building the reference</h1>
 <p>This can take a few minutes, and the page will open here when it is ready.
 You can <a href="${BASE}">read the guides</a> in the meantime.</p>
@@ -21,12 +34,15 @@ const FAILED = `${NOTICE}<main><h1>The documentation could not be built</h1>
 const HEADERS = { 'content-type': 'text/html; charset=utf-8', 'cache-control': 'no-store' };
 
 /**
- * Serves the documentation. Builds it on the first request, so that the demo starts quickly. Until
- * the build ends, it responds with status 202 and a plain version of the page, if there is one.
+ * Serves the documentation. Installs and builds it on the first request, so that the demo starts
+ * quickly. It responds with status 503 during the installation. Until the build ends, it responds
+ * with status 202 and a plain version of the page, if there is one.
  */
 export class DocsOnDemand {
   #stop = new AbortController();
+  #install;
   #build;
+  #isInstalled;
   #hasFailed = false;
   /** @type {Promise<void> | undefined} */
   #starting;
@@ -35,7 +51,13 @@ export class DocsOnDemand {
   /** @type {Promise<(pathname: string) => string | undefined> | undefined} */
   #plainPages;
 
-  constructor(build = buildPreview) {
+  constructor({
+    isInstalled = isPreviewInstalled(),
+    install = installPreview,
+    build = buildPreview,
+  } = {}) {
+    this.#isInstalled = isInstalled;
+    this.#install = install;
     this.#build = build;
   }
 
@@ -50,6 +72,7 @@ export class DocsOnDemand {
     this.#starting ??= this.#start();
     if (this.#site) this.#site.middlewares(request, response);
     else if (this.#hasFailed) response.writeHead(500, HEADERS).end(FAILED);
+    else if (!this.#isInstalled) response.writeHead(503, HEADERS).end(INSTALLING);
     else if (request.method === 'HEAD') response.writeHead(202, HEADERS).end();
     else void this.#standIn(request.url).then((html) => response.writeHead(202, HEADERS).end(html));
     return true;
@@ -71,12 +94,18 @@ export class DocsOnDemand {
   }
 
   async #start() {
+    const { signal } = this.#stop;
     try {
-      await this.#build(this.#stop.signal);
+      // Ctrl-C must not wait for the installation, which ends with this process.
+      if (!this.#isInstalled) await Promise.race([this.#install(), once(signal, 'abort')]);
+      signal.throwIfAborted();
+      this.#isInstalled = true;
+
+      await this.#build(signal);
       this.#site = await servePreview();
     } catch (error) {
       this.#hasFailed = true;
-      if (!this.#stop.signal.aborted) console.error(String(error));
+      if (!signal.aborted) console.error(String(error));
     }
   }
 

@@ -3,15 +3,16 @@
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { command } from '../test-support/programs/command.mjs';
-import { install, nodeProblem, root, tool } from '../test-support/programs/workspace.mjs';
+import { compile, install, nodeProblem, root, tool } from '../test-support/programs/workspace.mjs';
 
 const PORT = 5173;
-const BUILD_LIMIT_MS = 180_000;
+/** The demo's board and game are examples, whose sources it imports. */
+const PROJECTS = ['doyen-demo', 'doyen-example-react-flow', 'doyen-example-poker'];
 
 async function main() {
   const problem = nodeProblem() ?? portProblem();
   if (problem) return fail(problem);
-  if (!(await install())) return fail('The dependencies could not be installed.');
+  if (!(await install(...PROJECTS))) return fail('The dependencies could not be installed.');
   const dev = process.argv.includes('--dev');
   if (!(await build({ dev }))) return fail('The demo could not be built.');
   await serve({ dev });
@@ -20,19 +21,12 @@ async function main() {
 /** The servers always need a build. The page needs one only outside dev mode. */
 async function build({ dev }) {
   console.log('Building…');
-  const names = ['room', 'yjs', 'react'].map((name) => `packages/${name}`);
-  const packages = await run('typescript', 'tsc', ['-b', ...names]);
-  // On a slow machine, the bundler warns about its own timing.
-  return packages && (dev || (await run('vite', 'vite', ['build', 'demo', '--logLevel', 'error'])));
-}
+  if (!(await compile('room', 'yjs', 'react'))) return false;
+  if (dev) return true;
 
-async function run(packageName, binName, args) {
-  const script = tool(packageName, binName);
-  const ended = await command(process.execPath, [script, ...args], {
-    cwd: root,
-    limitMs: BUILD_LIMIT_MS,
-  });
-  return ended.code === 0;
+  // On a slow machine, the bundler warns about its own timing.
+  const args = [tool('vite', 'vite'), 'build', 'demo', '--logLevel', 'error'];
+  return (await command(process.execPath, args, { cwd: root })).code === 0;
 }
 
 async function serve({ dev }) {

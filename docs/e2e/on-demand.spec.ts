@@ -6,14 +6,21 @@ import { test as base, expect } from '@playwright/test';
 import { DocsOnDemand } from '../../demo/docs-on-demand.mjs';
 
 /**
- * The build ends when a test emits `done` or `error`. The global setup has already produced its
- * files.
+ * The installation ends when a test emits `installed` or `error`, and the build on `done` or `error`.
+ * The global setup has already produced the site's files.
  */
-const test = base.extend<{ demo: { origin: string; build: EventEmitter } }>({
-  demo: async ({ page }, use) => {
+const test = base.extend<{ isInstalled: boolean; demo: { origin: string; build: EventEmitter } }>({
+  isInstalled: [true, { option: true }],
+  demo: async ({ page, isInstalled }, use) => {
     const build = new EventEmitter();
-    const docs = new DocsOnDemand(async (signal) => {
-      await once(build, 'done', { signal });
+    const docs = new DocsOnDemand({
+      isInstalled,
+      install: async () => {
+        await once(build, 'installed');
+      },
+      build: async (signal) => {
+        await once(build, 'done', { signal });
+      },
     });
     const server = createServer(
       (request, response) => docs.handle(request, response) || response.end(),
@@ -45,6 +52,25 @@ for (const [outcome, heading] of [
     await expect(page.locator('h1')).toContainText(heading);
   });
 }
+
+test.describe("before the site's tools are installed", () => {
+  test.use({ isInstalled: false });
+
+  for (const [outcome, heading] of [
+    ['installed', 'Introduction'],
+    ['error', 'could not be built'],
+  ] as const) {
+    test(`a link to a guide waits for them, and shows the outcome: ${outcome}`, async ({
+      page,
+      demo: { origin, build },
+    }) => {
+      await page.goto(`${origin}/docs/guide/introduction.html`);
+      await expect(page.locator('h1')).toContainText('Installing');
+      build.emit(outcome, new Error('a deliberately failed installation'));
+      await expect(page.locator('h1')).toContainText(heading);
+    });
+  }
+});
 
 test('a reader follows the guides during the build, and continues on the built site', async ({
   page,

@@ -2,19 +2,27 @@ import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { preview } from 'vite';
-import { root } from '../../test-support/programs/workspace.mjs';
+import { install, isInstalled, root } from '../../test-support/programs/workspace.mjs';
 
 /** The base path of the copy that the demo serves and the browser tests visit. */
 export const BASE = '/docs/';
 const outDir = path.join(root, 'docs/.cache/preview');
-const BUILD_LIMIT_MS = 600_000;
+const PROJECT = 'doyen-docs';
+
+/** `npm start` leaves out the site's dependencies. */
+export function isPreviewInstalled() {
+  return isInstalled(PROJECT);
+}
+
+export async function installPreview() {
+  if (!(await install(PROJECT))) throw new Error('The dependencies could not be installed.');
+}
 
 /** @param {AbortSignal} [signal] Stops the build. */
 export async function buildPreview(signal) {
   await promisify(execFile)(process.execPath, ['scripts/docs.mjs', '--build', '--outDir', outDir], {
     cwd: root,
     env: { ...process.env, NODE_ENV: 'production', DOCS_BASE: BASE, DOCS_IN_DEMO: '1' },
-    timeout: BUILD_LIMIT_MS,
     signal,
   });
 }

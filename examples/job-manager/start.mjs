@@ -1,7 +1,6 @@
 // `npm run example`: installs, builds, and runs this example through a network partition.
 import { parseArgs } from 'node:util';
-import { command } from '../../test-support/programs/command.mjs';
-import { install, nodeProblem, root, tool } from '../../test-support/programs/workspace.mjs';
+import { compile, install, nodeProblem } from '../../test-support/programs/workspace.mjs';
 
 const USAGE = `Usage: npm run example [-- OPTIONS]
 
@@ -9,15 +8,14 @@ const USAGE = `Usage: npm run example [-- OPTIONS]
   --redis      store checkpoints in Redis (must be installed) instead of a file
   --unfenced   disable fencing, so the late write is accepted and the run fails`;
 
-const BUILD_LIMIT_MS = 180_000;
-
 async function main() {
   const options = optionsOf(process.argv.slice(2));
   if (typeof options === 'string') return fail(options);
   const problem = nodeProblem();
   if (problem) return fail(problem);
-  if (!(await install())) return fail('The dependencies could not be installed.');
-  if (!(await build())) return fail('The packages do not compile.');
+  if (!(await install('doyen-example-job-manager')))
+    return fail('The dependencies could not be installed.');
+  if (!(await compile('webrtc', 'signaling'))) return fail('The packages do not compile.');
   endOnSignals();
   // Imported late because its dependencies may only just have been installed.
   const { runStory } = await import('../../test-support/job-manager/story.mjs');
@@ -42,12 +40,6 @@ function optionsOf(args) {
   } catch (error) {
     return `${error.message}\n\n${USAGE}`;
   }
-}
-
-async function build() {
-  const args = [tool('typescript', 'tsc'), '-b', 'packages/webrtc', 'packages/signaling'];
-  const { code } = await command(process.execPath, args, { cwd: root, limitMs: BUILD_LIMIT_MS });
-  return code === 0;
 }
 
 /** Exits explicitly on signals so that the `exit` listeners clean up. */

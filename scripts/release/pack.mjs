@@ -2,14 +2,14 @@
 import { readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { pnpm, root } from '../../test-support/programs/workspace.mjs';
-import { LIMIT_MS, packagesOf, rebuild, succeed } from './packages.mjs';
+import { packagesOf, rebuild, succeed } from './packages.mjs';
 
 const destination = path.join(root, 'release');
 
 await rebuild();
 rmSync(destination, { recursive: true, force: true });
 const args = ['--recursive', '--filter', './packages/*', 'pack', '--pack-destination', 'release'];
-await succeed('pnpm pack', pnpm(args, { limitMs: LIMIT_MS, quiet: true }));
+await succeed('pnpm pack', pnpm(args, { quiet: true }));
 
 const files = readdirSync(destination);
 const uses = {

@@ -3,7 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { command } from '../../test-support/programs/command.mjs';
-import { LIMIT_MS, succeed } from './packages.mjs';
+import { succeed } from './packages.mjs';
+
+const LIMIT_MS = 600_000;
 
 /**
  * A temporary directory for shell commands. Its files and servers are removed when the process

@@ -13,8 +13,8 @@ const hasProcessGroups = process.platform !== 'win32';
  *
  * @param {string} file
  * @param {string[]} args
- * @param {object} options
- * @param {number} options.limitMs
+ * @param {object} [options]
+ * @param {number} [options.limitMs] Omit it only if a person is waiting, and can interrupt.
  * @param {number} [options.maxSilenceMs] Also times out if no output is captured for this long.
  * @param {string} [options.cwd]
  * @param {Record<string, string | undefined>} [options.env]
@@ -25,8 +25,8 @@ const hasProcessGroups = process.platform !== 'win32';
  * alive.
  * @returns {Promise<{ code: number, output: string, timedOut: boolean }>}
  */
-export function command(file, args, options) {
-  const { limitMs, maxSilenceMs = limitMs, cwd, env, shell, quiet, onLine, onTimeout } = options;
+export function command(file, args, options = {}) {
+  const { limitMs, maxSilenceMs, cwd, env, shell, quiet, onLine, onTimeout } = options;
   // With a shell, Node 24 and later print a deprecation warning for separate arguments.
   const child = spawn(shell ? [file, ...args].join(' ') : file, shell ? [] : args, {
     cwd,
@@ -41,7 +41,7 @@ export function command(file, args, options) {
   for (const input of quiet ? [child.stdout, child.stderr] : []) {
     input.on('data', (chunk) => {
       output += chunk;
-      silence.refresh();
+      silence?.refresh();
     });
     if (onLine) createInterface({ input }).on('line', onLine);
   }
@@ -50,8 +50,8 @@ export function command(file, args, options) {
   const timeOut = () => {
     timeout ??= Promise.resolve(onTimeout?.()).finally(killGroup);
   };
-  const limit = setTimeout(timeOut, limitMs);
-  const silence = setTimeout(timeOut, maxSilenceMs);
+  const limit = limitMs === undefined ? undefined : setTimeout(timeOut, limitMs);
+  const silence = maxSilenceMs === undefined ? undefined : setTimeout(timeOut, maxSilenceMs);
 
   return new Promise((resolve) => {
     const end = async (code) => {

@@ -28,7 +28,7 @@ async function bundle(runtime: string): Promise<string> {
   return outfile;
 }
 
-const tool = (name: string) => path.join(root, 'node_modules/.bin', name);
+const tool = (name: string) => path.join(root, 'test-support/node_modules/.bin', name);
 
 async function runScript(name: string, args: readonly string[]): Promise<Result[]> {
   const script = await bundle(name);

@@ -16,10 +16,11 @@ import { root } from '../../../../test-support/programs/workspace.mjs';
 import { readSnippet } from '../../../../test-support/snippet.mjs';
 import { createSecret } from '../../src/index.ts';
 
+const BINARIES = path.join(root, 'test-support/node_modules/.bin');
 const COMMANDS = {
   node: [process.execPath],
-  deno: [path.join(root, 'node_modules/.bin/deno'), 'run', '--allow-all', '--no-lock'],
-  bun: [path.join(root, 'node_modules/.bin/bun'), 'run'],
+  deno: [path.join(BINARIES, 'deno'), 'run', '--allow-all', '--no-lock'],
+  bun: [path.join(BINARIES, 'bun'), 'run'],
 } as const;
 type Runtime = keyof typeof COMMANDS;
 const RUNTIMES = Object.keys(COMMANDS) as Runtime[];
