@@ -22,7 +22,7 @@ export function useReplicated<State, Selection = Immutable<State>>(
   isEqual?: (previous: Selection, next: Selection) => boolean,
 ): NoInfer<Selection>;
 /**
- * Subscribes to a state that may be absent, because {@link useNode} returns `null` while joining
+ * Subscribes to a state that may be absent, because `useNode()` returns `null` while joining
  * and during server rendering.
  *
  * @param state - The result of `replicated()`, or `null` or `undefined` to use none.

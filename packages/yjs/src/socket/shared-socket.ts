@@ -60,7 +60,19 @@ export function sharedSocket(
   protocol: 'y-websocket',
   options: TabsSocketOptions | NodeSocketOptions,
 ): typeof WebSocket;
-/** {@inheritDoc (sharedSocket:1)} */
+/**
+ * Returns a WebSocket class for the `WebSocketPolyfill` option of a y-websocket or Hocuspocus
+ * provider. Sockets with the same URL, subprotocols and `user` share one connection, which the
+ * leading tab holds.
+ *
+ * When the leader closes, crashes or hangs, the other sockets stay open, and sync on the next
+ * leader's connection. On Hocuspocus, they emit `open` again. Where sharing cannot work, a socket
+ * is a plain WebSocket.
+ *
+ * @param protocol - What the provider speaks.
+ * @param options - The `user` whose tabs share the connection.
+ * @throws TypeError for an unknown protocol or option, or if `user` is missing.
+ */
 export function sharedSocket(
   protocol: 'y-websocket' | 'hocuspocus',
   options: TabsSocketOptions,
