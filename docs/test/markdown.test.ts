@@ -1,6 +1,7 @@
 import path from 'node:path';
 import { expect, test } from 'vitest';
 import { files, isProduct, read } from '../../test-support/source.ts';
+import { visibleRuleIds } from './rule-ids.ts';
 
 const markdown = files.filter(
   (file) => file.endsWith('.md') && !file.startsWith('.changeset/') && !file.endsWith('.api.md'),
@@ -26,6 +27,12 @@ test('only the home page uses syntax that GitHub cannot render', () => {
       return (text.match(siteOnly) ?? []).map((syntax) => `${file}: ${syntax}`);
     });
   expect(found).toEqual([]);
+});
+
+test('the pages for users show no rule ids', () => {
+  const pages = markdown.filter((file) => /^(README|docs\/(index|guide|reference))\b/.test(file));
+  expect(pages).toContain('docs/guide/guarantees.md');
+  expect(pages.flatMap((page) => visibleRuleIds(page, read(page)))).toEqual([]);
 });
 
 test('no sample calls alert(), which blocks a leader until it is replaced', () => {

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { command } from '../../test-support/programs/command.mjs';
 import { root } from '../../test-support/programs/workspace.mjs';
+import { visibleRuleIds } from './rule-ids.ts';
 
 const LIMIT_MS = 300_000;
 
@@ -40,6 +41,10 @@ describe('the API reference', () => {
     }
 
     expect(declarations.filter((page) => !reached.has(page))).toEqual([]);
+  });
+
+  test('shows no rule ids', () => {
+    expect([...pages].flatMap(([page, markdown]) => visibleRuleIds(page, markdown))).toEqual([]);
   });
 
   test.each([

@@ -42,6 +42,18 @@ describe('the specification', () => {
   });
 });
 
+test('the guarantees cite only rules that the specification has', () => {
+  const rules = files
+    .filter((file) => file.startsWith('docs/internals/spec/'))
+    .map(read)
+    .join('\n');
+  const comments = read('docs/guide/guarantees.md').match(/<!--.*?-->/g) ?? [];
+  const cited = comments.join(' ').match(/\b[A-Z]\d+[a-z]?\b/g) ?? [];
+
+  expect(cited).not.toEqual([]);
+  expect(cited.filter((id) => !rules.includes(`- **${id}**`))).toEqual([]);
+});
+
 describe('SECURITY.md', () => {
   test('backs each security guarantee with tested rules', () => {
     const tested = new Set(titles.flatMap(({ text }) => citedRules(text)));

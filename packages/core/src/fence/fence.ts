@@ -1,7 +1,7 @@
 import type { FencingToken } from '../base/token.ts';
 
 /**
- * Protects a resource from stale leaders by checking fencing tokens (X1).
+ * Protects a resource from stale leaders by checking fencing tokens.
  *
  * A fence checks the token, raises its high-water mark and runs the effect in one atomic step. The
  * type of effect depends on the resource. The technique follows Chubby's sequencers (Burrows, 2006,

@@ -3,7 +3,7 @@ import { checkToken, type FencingToken } from '../base/token.ts';
 /** Why a fence refuses a token. */
 export type FenceRefusal = 'stale' | 'conflict' | 'foreign';
 
-/** The outcome of checking a token (X1). */
+/** The outcome of checking a token. */
 export type FenceVerdict = 'admitted' | FenceRefusal;
 
 /**

@@ -132,7 +132,7 @@ export interface ChannelMessageEvent extends Event {
 /** A channel's `gap` event: messages from a member were lost. */
 export interface GapEvent extends Event {
   readonly from: Member;
-  /** How many messages were lost. An upper bound if either member had forgotten the other (M8). */
+  /** How many messages were lost. An upper bound if either member had forgotten the other. */
   readonly missed: number;
 }
 

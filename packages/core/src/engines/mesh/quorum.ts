@@ -35,7 +35,7 @@ export interface Quorum {
 
 /**
  * Elects the leader by a majority of named voters. There is at most one leader per epoch, even
- * during a network partition (Q0 to Q11).
+ * during a network partition.
  *
  * This is Raft's leader election with pre-vote (Ongaro's dissertation, sections 3.4 and 9.6).
  * Unlike Raft, it has no log: the application's `evidence()` decides whether a candidate is up to

@@ -9,7 +9,7 @@ export interface Candidate {
 
 /** Ranks candidates for leadership. It must produce the same order on every member. */
 export interface Strategy {
-  /** Identifies the strategy. Nodes with different strategies reject each other (E12). */
+  /** Identifies the strategy. Nodes with different strategies reject each other. */
   readonly name: string;
   /** Returns a negative number if `a` ranks above `b`. Must define a total order. */
   compare(a: Candidate, b: Candidate): number;

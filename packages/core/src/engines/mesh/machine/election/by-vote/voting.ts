@@ -6,7 +6,7 @@ import type { VoterConfig } from './voter-config.ts';
  */
 export type VoterRole = 'starting' | 'founding' | 'voter' | 'observer';
 
-/** A request to add or remove a voter (Q9). */
+/** A request to add or remove a voter. */
 export interface VotersChange {
   readonly kind: 'add' | 'remove';
   readonly id: string;
@@ -33,7 +33,7 @@ export interface Voting {
   changeVoters(change: VotersChange, done: ChangeDone): void;
 }
 
-/** The safety rule that forbids a voter change (Q9). */
+/** The safety rule that forbids a voter change. */
 export type VotersRefusal =
   /** Only the leader can change the voters. */
   | 'not-leader'
