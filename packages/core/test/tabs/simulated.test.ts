@@ -205,6 +205,35 @@ describe('tabs in a simulated browser', () => {
     expect(leaderOf(sim)).toBe('n1');
   });
 
+  it('Q10d: an offer ends with its term, even if the next term has not been announced', async () => {
+    const { sim } = await led({ nodes: 1 });
+    sim.add('busy');
+    await sim.run(1000);
+
+    // The target leaves the lock's queue just as it is chosen, so n1 gets the lock again.
+    const { leadership } = sim.node('busy');
+    leadership.setCandidacy(false);
+    outcomeOf(sim.node('n1').leadership.transfer('busy'));
+    sim.pause('busy');
+    await sim.run(50);
+    sim.freeze('n1');
+    sim.thaw('n1');
+
+    // A new leader starts its work first, so a long first step holds back its announcement.
+    const { post } = Peer.prototype;
+    const spy = vi.spyOn(Peer.prototype, 'post').mockImplementation(function (this: Peer, message) {
+      return (message.type === 'here' && message.leads) || post.call(this, message);
+    });
+    await sim.runUntil(() => sim.node('n1').leadership.isSelf);
+    sim.pause('n1');
+    spy.mockRestore();
+
+    sim.resume('busy');
+    leadership.setCandidacy(true);
+    await sim.run(500);
+    expect(leadership.isSelf).toBe(false);
+  });
+
   it('B7: a successor that has just started storing its epoch is not displaced', async () => {
     const { sim, leader } = await led({ nodes: 3 });
     await sim.run(10_000);
