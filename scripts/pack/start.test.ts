@@ -15,7 +15,10 @@ const HEAVY_TOOLS = ['workerd', 'bun', 'deno', 'puppeteer-core', 'vitepress', 'p
 test('a first npm start leaves out the heavy tools, and its Docs link installs what it lacks', async () => {
   const clone = mkdtempSync(path.join(tmpdir(), 'doyen-start-'));
   onTestFinished(() => rmSync(clone, { recursive: true, maxRetries: 5 }));
-  for (const file of files) cpSync(path.join(root, file), path.join(clone, file));
+  // The list of source files leaves out folders whose names start with a dot.
+  for (const file of [...files, 'docs/.vitepress']) {
+    cpSync(path.join(root, file), path.join(clone, file), { recursive: true });
+  }
 
   const url = await start(clone);
   const statusOf = async (page: string) => (await fetch(url + page)).status;
