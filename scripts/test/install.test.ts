@@ -5,13 +5,25 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { command } from '../../test-support/programs/command.mjs';
 import { root } from '../../test-support/source.ts';
 
-/** Like pnpm, this saves the whole lockfile only after an installation without filters. */
+/**
+ * Like pnpm, this saves the whole lockfile only after an installation without filters, and succeeds
+ * even if it cannot download an optional package.
+ */
 const NPX = `#!/bin/sh
 shift 4
 echo "\${*:-everything}" >>calls
 [ -z "$IS_OFFLINE" ] || { echo ERR_PNPM_FETCH >&2; exit 1; }
-mkdir -p node_modules/.pnpm
+modules=node_modules/.pnpm/@tool+linux@1.0.0/node_modules
+mkdir -p $modules
+[ -n "$LOSES_BINARY" ] || mkdir -p $modules/@tool/linux
 { cat pnpm-lock.yaml; printf %s "$*"; } >node_modules/.pnpm/lock.yaml
+`;
+
+const LOCKFILE = `snapshots:
+  '@tool/darwin@1.0.0':
+    optional: true
+  '@tool/linux@1.0.0':
+    optional: true
 `;
 
 /** Creates a workspace that has only the installer. */
@@ -26,7 +38,7 @@ function createWorkspace() {
   }
   mkdirSync(path.join(folder, 'scripts'));
   write('scripts/bundle-simple-peer.mjs', '');
-  write('pnpm-lock.yaml', 'first');
+  write('pnpm-lock.yaml', LOCKFILE);
   write('npx', NPX);
   write('calls', '');
 
@@ -80,4 +92,20 @@ describe.runIf(process.platform !== 'win32')('install()', () => {
     expect((await install(['demo'])).code).toBe(0);
     expect(calls()).toHaveLength(2);
   });
+
+  test.each([
+    { projects: ['docs'], retry: '--filter=docs... --filter=demo...' },
+    { projects: [], retry: 'everything' },
+  ])(
+    'names a binary that pnpm failed to download for $projects, and tries again in any next run',
+    async ({ projects, retry }) => {
+      const { install, calls } = createWorkspace();
+      expect(await install(projects, { LOSES_BINARY: '1' })).toMatchObject({
+        code: 1,
+        output: 'pnpm could not download @tool/linux. Check the connection, and try again.\n',
+      });
+      expect((await install(['demo'])).code).toBe(0);
+      expect(calls().slice(1)).toEqual([retry]);
+    },
+  );
 });

@@ -10,8 +10,11 @@ export const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '
 const manifest = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
 
 const LOCKFILE = path.join(root, 'pnpm-lock.yaml');
+const VIRTUAL_STORE = path.join(root, 'node_modules/.pnpm');
 /** As its last step, pnpm saves the part of the lockfile that it has installed. */
-const INSTALLED_LOCKFILE = path.join(root, 'node_modules/.pnpm/lock.yaml');
+const INSTALLED_LOCKFILE = path.join(VIRTUAL_STORE, 'lock.yaml');
+/** Matches a lockfile's optional packages that have no dependencies, such as native binaries. */
+const OPTIONAL_PACKAGE = /^ {2}'?(\S+)@([^\s']+)'?:\n {4}optional: true$/gm;
 /** Names the projects of a partial installation, which pnpm does not record. */
 const PARTIAL_INSTALLATION = path.join(root, 'node_modules/.installed-projects');
 
@@ -53,6 +56,7 @@ export async function install(...projects) {
  * @param {string[]} projects
  */
 export function isInstalled(...projects) {
+  if (failedDownloads().length > 0) return false;
   if (readIfPresent(INSTALLED_LOCKFILE) === readIfPresent(LOCKFILE)) return true;
 
   const installed = installedProjects();
@@ -60,14 +64,37 @@ export function isInstalled(...projects) {
 }
 
 async function runInstall(projects) {
-  // Each installation replaces pnpm's record of the last one, so it has to include those projects.
-  const all = projects.length > 0 ? [...new Set([...installedProjects(), ...projects])] : [];
+  // Without a list of projects, a failed download could belong to any of them.
+  const installed = installedProjects();
+  const isFull = projects.length === 0 || (installed.length === 0 && failedDownloads().length > 0);
+
+  // The list must name every project that is installed, so the earlier ones are checked again too.
+  const all = isFull ? [] : [...new Set([...installed, ...projects])];
   const filters = all.map((project) => `--filter=${project}...`);
   const { code } = await pnpm(['install', '--frozen-lockfile', ...filters]);
   if (code !== 0) return false;
 
   writeFileSync(PARTIAL_INSTALLATION, [hashLockfiles(), ...all].join('\n'));
-  return true;
+
+  const failed = failedDownloads();
+  for (const name of failed) {
+    console.error(`pnpm could not download ${name}. Check the connection, and try again.`);
+  }
+  return failed.length === 0;
+}
+
+/**
+ * Tools ship their native binaries as optional packages. If one fails to download, pnpm reports
+ * success and records it as installed, but leaves its folder empty. Packages for other platforms
+ * get no folder.
+ */
+function failedDownloads() {
+  const optional = [...readIfPresent(INSTALLED_LOCKFILE).matchAll(OPTIONAL_PACKAGE)];
+  return optional.flatMap(([, name, version]) => {
+    const folder = path.join(VIRTUAL_STORE, `${name.replace('/', '+')}@${version}`);
+    const isEmpty = existsSync(folder) && !existsSync(path.join(folder, 'node_modules', name));
+    return isEmpty ? [name] : [];
+  });
 }
 
 /** The list expires when the lockfile changes, or when somebody else installs something. */
