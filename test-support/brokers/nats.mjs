@@ -3,6 +3,7 @@ import { ServerProgram } from './server-program.mjs';
 export const nats = new ServerProgram({
   name: 'nats-server',
   variable: 'DOYEN_NATS',
+  places: () => ['nats-server', '/usr/sbin/nats-server'],
   ready: /Listening for client connections on/,
 });
 
