@@ -82,7 +82,10 @@ async function timeFailover(database, fault) {
   // The worker of a closing tab can answer once more. That of a hung page may keep serving.
   const answer = await ask(follower, 'nextAnswer', LIMIT_MS, fault === 'hangs' ? null : worker);
   const tookMs = performance.now() - startedAt;
-  await database.close(leader);
+
+  // Tabs double their timeout after a hang, so the next sample would measure a repeated hang.
+  if (fault === 'hangs') await database.closeAll();
+  else await database.close(leader);
   return answer ? tookMs : Number.POSITIVE_INFINITY;
 }
 
@@ -145,5 +148,9 @@ class Database {
   close(tab) {
     this.#tabs = this.#tabs.filter((other) => other !== tab);
     return tab.close();
+  }
+
+  async closeAll() {
+    for (const tab of this.#tabs) await this.close(tab);
   }
 }
