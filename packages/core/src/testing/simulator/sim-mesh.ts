@@ -105,8 +105,8 @@ export class SimMesh implements SimEnvironment {
 
     const store = new SimStore({
       act: (what) => this.#watcher.trace('sim', `store ${owner} ${what}`),
-      later: (callback) => {
-        const delayMs = between(this.#diskRandom, DISK_MS);
+      later: (callback, extraMs) => {
+        const delayMs = between(this.#diskRandom, DISK_MS) + extraMs;
         this.#scheduler.schedule(this.#scheduler.now + delayMs, callback);
       },
     });

@@ -1,6 +1,6 @@
 import { BOOLEAN, checkOptions, integer, TEXT } from '../../base/validation.ts';
 import { checkBandwidth, checkNumber, checkRange } from './check-range.ts';
-import type { SimNetwork } from './sim-network.ts';
+import type { Impairment, SimNetwork } from './sim-network.ts';
 
 /** Injects network faults. Nodes are not notified, except by `reconnect()`. */
 export class SimNet {
@@ -79,6 +79,13 @@ export class SimNet {
     this.#check(one, two);
     this.#act(`sever ${one} -- ${two}`);
     this.#network.sever(one, two);
+  }
+
+  /** @internal Adds lag and loss to the links of one node, replacing any that they had. */
+  impair(id: string, { lagMs = 0, lossRate = 0 }: Partial<Impairment> = {}): void {
+    this.#check(id);
+    this.#act(`impair ${id} lag=${lagMs} loss=${lossRate}`);
+    this.#network.impairments.set(id, { lagMs, lossRate });
   }
 
   /** Ends all cuts, partitions and stalls. */

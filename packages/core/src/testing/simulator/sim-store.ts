@@ -17,8 +17,8 @@ export type StoreFailure = 'read' | 'write' | 'lost-ack' | 'torn' | 'hang' | nul
 export interface SimDisk {
   /** Adds a line to the trace. */
   act(what: string): void;
-  /** Runs a callback after the disk's latency, even if the node has crashed by then. */
-  later(callback: () => void): void;
+  /** Runs a callback after the disk's latency and `extraMs`, even if the node has crashed. */
+  later(callback: () => void, extraMs: number): void;
 }
 
 /**
@@ -30,6 +30,7 @@ export class SimStore {
   readonly #records = new Map<string, Uint8Array>();
   readonly #journals = new MemoryJournals();
   #failure: StoreFailure = null;
+  #delayMs = 0;
   #writeCount = 0;
   #evictionCount = 0;
   readonly #held: (() => void)[] = [];
@@ -63,6 +64,12 @@ export class SimStore {
     if (failure !== 'hang') for (const operation of this.#held.splice(0)) operation();
   }
 
+  /** @internal Makes every operation take this much longer. */
+  delay(ms: number): void {
+    this.#disk.act(`takes ${ms} ms longer`);
+    this.#delayMs = ms;
+  }
+
   /** Deletes every journal, as a browser does when it is short of space. */
   evict(): void {
     this.#disk.act('is evicted');
@@ -91,7 +98,8 @@ export class SimStore {
           const outcome = attempt(work);
           arrive(() => ('value' in outcome ? resolve(outcome.value) : reject(outcome.error)));
         };
-        this.#disk.later(() => (this.#failure === 'hang' ? this.#held.push(run) : run()));
+        const start = () => (this.#failure === 'hang' ? this.#held.push(run) : run());
+        this.#disk.later(start, this.#delayMs);
       });
 
     return {

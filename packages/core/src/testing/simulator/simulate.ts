@@ -325,7 +325,7 @@ export class Simulation {
   /** @internal Reports a node's presence to its peers, as a signaling server would. */
   hint(id: string, kind: Exclude<Hint, 'gone'>): void {
     const { place, node } = this.#process(id);
-    if (kind === 'away' || kind === 'silent') this.#observe({ type: 'away', node });
+    if (kind !== 'present' && kind !== 'unreachable') this.#observe({ type: 'away', node });
     this.#act(`hint ${id} ${kind}`);
     this.#scheduler.schedule(this.now, () => place.hintOthers(kind));
   }
