@@ -270,6 +270,27 @@ describe('resign() and transfer()', () => {
     expect(script.inputs).toEqual([['resign']]);
   });
 
+  it('J3, Q10: resign() waits for the work although an earlier run has overrun', async () => {
+    const { platform, input, leadership, script } = scriptedEngine();
+    const finish: (() => void)[] = [];
+    void leadership.lead(() => new Promise((resolve) => finish.push(resolve)), { drainMs: 100 });
+    input((s) => s.startTerm(1));
+    input((s) => s.endTerm('stalled'));
+    await platform.pass(100);
+    finish[0]?.();
+    await settle();
+
+    input((s) => s.startTerm(2));
+    script.reactions['resign'] = () => script.endTerm('resigned');
+    const resigned = leadership.resign();
+    await platform.pass(99);
+    expect([finish.length, script.inputs]).toEqual([2, []]);
+
+    finish[1]?.();
+    await resigned;
+    expect(script.inputs).toEqual([['resign']]);
+  });
+
   it('E13: resign() is immediate without work and a no-op without a term', async () => {
     const { input, leadership, script } = scriptedEngine();
     await leadership.resign();
