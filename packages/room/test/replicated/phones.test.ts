@@ -85,6 +85,24 @@ it.each([
   expect([leaderOf(sim, 'n2'), sim.node('n2').leadership.epoch]).toEqual(['n1', epoch]);
 });
 
+it('M22: a host that was once suspended keeps its term through a later outage', async () => {
+  const sim = await roomOf(2);
+  await lock(sim, ['n2']);
+  sim.resume('n2');
+  sim.show('n2');
+  await sim.run(3000);
+  await drive(sim, sim.node('n1').leadership.transfer('n2'));
+  await sim.run(2000);
+  const { epoch } = sim.node('n1').leadership;
+
+  sim.net.cut('n1', 'n2');
+  await sim.run(4000);
+  expect(sim.node('n1').leadership).toMatchObject({
+    current: { id: 'n2', status: 'suspect' },
+    epoch,
+  });
+});
+
 it.each([2, 3, 4])(
   'E8: a long-hidden leader of %i keeps its job through stalls of 2 s',
   async (nodes) => {
