@@ -45,6 +45,19 @@ describe('a slow store', () => {
     expect(transfer.value).toBe('done');
   });
 
+  it('E4b: a node that is still storing the previous epoch waits for its own', async () => {
+    const sim = await settled({ nodes: 1 });
+    const store = slowStore(sim, 400);
+    sim.add('b', { store });
+    await sim.runUntil(() => follows(sim, 'n1'));
+    sim.leave('n1');
+    await sim.run(100);
+    expect(epochIn(store)).toBe(0);
+
+    await nextLeader(sim, ['b']);
+    expect([sim.node('b').leadership.epoch, epochIn(store)]).toEqual([2, 2]);
+  });
+
   it('Q10d: a target that hangs until the transfer has failed does not take over', async () => {
     const sim = await settled({ store: true });
     sim.pause('n3');
