@@ -38,6 +38,20 @@ describe('bootstrap', () => {
     expect(sim.node('n3').leadership.epoch).toBe(1);
   });
 
+  it('Q0b: an initial voter that has left again counts as missing', async () => {
+    const sim = voting({ nodes: ['n1', 'n2'] });
+    await sim.run(2000);
+    sim.leave('n2');
+    await sim.run(1000);
+    sim.add('n3');
+    await sim.run(2000);
+    expect(sim.node('n1').voters.config).toBeNull();
+
+    // A config with the old storage id would block bootstrap permanently (Q0d).
+    sim.restart('n2', { amnesia: true });
+    await nextLeader(sim);
+  });
+
   it('Q0: an isolated initial voter does not form its own group', async () => {
     const sim = voting();
     sim.net.partition([['n1'], ['n2'], ['n3']]);
