@@ -106,6 +106,22 @@ describe('when a partition heals', () => {
     expect(follows(sim, 'n1')).toBe(true);
     expect(sim.node('n1').leadership.epoch).toBe(1);
   });
+
+  it('M10a: after an outage of every member, the leader may be the last to return', async () => {
+    const sim = await settled({ nodes: 4 });
+    const followers = ['n2', 'n3', 'n4'];
+    sim.net.partition(sim.ids.map((id) => [id]));
+    await sim.run(10_000);
+    expect(followers.map((id) => sim.node(id).state)).toEqual(Array(3).fill('isolated'));
+
+    sim.net.partition([['n1']]);
+    await sim.runUntil(() => followers.some((id) => sim.node(id).state === 'joined'));
+    await sim.run(800);
+    sim.net.heal();
+    await sim.run(5000);
+    expect(follows(sim, 'n1')).toBe(true);
+    expect(sim.node('n1').leadership.epoch).toBe(1);
+  });
 });
 
 describe('a faulty tiebreaker', () => {
