@@ -1,7 +1,9 @@
 import { highestId, oldestNode } from '@doyen/core';
 import { type SimNode, type SimulateOptions, SimulationError, simulate } from '@doyen/core/testing';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { agrees } from '../../../../test-support/fault-schedules/script.ts';
+import { decode } from '../../src/engines/mesh/machine/wire/message.ts';
+import { SimTransport } from '../../src/testing/simulator/sim-network.ts';
 
 describe('simulate', () => {
   it('produces identical traces for the same seed and different traces for another', async () => {
@@ -58,6 +60,34 @@ describe('simulate', () => {
     const failure = sim.run(5_000);
     await expect(failure).rejects.toThrow(SimulationError);
     await expect(failure).rejects.toThrow('E4: the epoch of n2 went back from 1 to 0');
+  });
+
+  it("M5: a message that arrives before its link's hello does not end a silence", async () => {
+    const sim = simulate({ seed: 1, nodes: 2 });
+    await sim.run(5_000);
+
+    // The new link loses the leader's hellos, but delivers its pings.
+    const { send } = SimTransport.prototype;
+    const spy = vi.spyOn(SimTransport.prototype, 'send');
+    onTestFinished(() => spy.mockRestore());
+    spy.mockImplementation(function (this: SimTransport, peer, bytes, lane) {
+      const isLost = this.id === 'n1' && decode(bytes).type === 'hello';
+      return isLost ? 'sent' : send.call(this, peer, bytes, lane);
+    });
+    sim.net.reconnect('n1', 'n2');
+    sim.hint('n1', 'away');
+
+    await sim.runUntil(() => sim.node('n2').leadership.isSelf);
+  });
+
+  it("M5: a message that arrives after its link's hello ends a silence", async () => {
+    // The checker expects the default timeouts, so this node evicts too early.
+    const hasty = { id: 'n1', detection: { suspicionMs: 5_000 } };
+    const sim = simulate({ seed: 1, nodes: [hasty, 'n2'] });
+    await sim.run(30_000);
+
+    sim.crash('n2');
+    await expect(sim.run(10_000)).rejects.toThrow('M5: n1 evicts n2');
   });
 
   it.each<[unknown, ErrorConstructor, string]>([

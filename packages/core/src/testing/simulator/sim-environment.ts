@@ -27,8 +27,17 @@ export interface SimPlace {
 
 /** Observes traffic between nodes. */
 export interface SimEnvironmentWatcher {
-  /** A message arrived. `what` describes it for the trace. */
-  received(to: Identity, from: Identity, local: number, what: () => string): void;
+  /**
+   * A message arrived. `what` describes it for the trace. The checkers do not see a message that
+   * the protocol requires its receiver to ignore.
+   */
+  received(
+    to: Identity,
+    from: Identity,
+    local: number,
+    what: () => string,
+    isIgnored?: boolean,
+  ): void;
   /** All of the node's links have closed. */
   closed(node: Identity): void;
   /** A tab leads in an epoch that could not be stored. */

@@ -1,5 +1,6 @@
 import { createNode } from '../../engines/mesh/join.ts';
 import { resolveOptions } from '../../engines/mesh/options.ts';
+import { HelloTracker } from './hello-tracker.ts';
 import type { Scheduler } from './scheduler.ts';
 import type { SimEnvironment, SimEnvironmentWatcher, SimPlace } from './sim-environment.ts';
 import { SimNet } from './sim-net.ts';
@@ -39,14 +40,16 @@ export class SimMesh implements SimEnvironment {
     this.#watcher = watcher;
     this.#diskRandom = seededRandom(seed, DISK_STREAM);
 
+    const hellos = new HelloTracker();
     this.network = new SimNetwork({
       scheduler,
       random: seededRandom(seed, 1),
       latencyMs,
       bandwidthKbps,
       watcher: {
-        delivered: (to, from, lane, bytes) => {
-          watcher.received(to, from, to.platform.now(), () => `${lane} ${describeBytes(bytes)}`);
+        delivered: (to, from, lane, bytes, peer) => {
+          const what = () => `${lane} ${describeBytes(bytes)}`;
+          watcher.received(to, from, to.platform.now(), what, hellos.isEarly(peer, bytes));
         },
         closed: (transport) => watcher.closed(transport),
       },

@@ -520,8 +520,8 @@ export class Simulation {
   #environmentWatcher(): SimEnvironmentWatcher {
     const logsMessages = this.#options.trace === 'messages';
     return {
-      received: (to, from, local, what) => {
-        this.#observe({ type: 'received', node: to, from, local });
+      received: (to, from, local, what, isIgnored) => {
+        if (!isIgnored) this.#observe({ type: 'received', node: to, from, local });
         if (logsMessages) this.#trace.add(this.now, to.id, `heard ${from.id} ${what()}`);
       },
       closed: (node) => this.#observe({ type: 'ended', node, how: 'closed' }),
