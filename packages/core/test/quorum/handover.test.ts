@@ -100,6 +100,13 @@ describe('transfer', () => {
     },
   );
 
+  it('Q10b: a third voter can lead after a transfer to a hung target has failed', async () => {
+    const sim = await led();
+    sim.pause('n3');
+    expect(await settle(sim, sim.node('n1').leadership.transfer('n3'))).toBe('transfer-failed');
+    expect(await nextLeader(sim, ['n1', 'n2'], 1500)).toBe('n2');
+  });
+
   it('Q10: a transfer fails if the target leaves while work drains', async () => {
     const sim = await led();
     slowWork(sim, 'n1', 400);
