@@ -366,6 +366,28 @@ describe('automatic removal', () => {
     expect(sim.node('n5').voters.role).toBe('voter');
   });
 
+  it.each([
+    { removeAfterMs: 12_000, backMs: 2000, hasLeader: false },
+    { removeAfterMs: 12_000, backMs: 15_000, hasLeader: true },
+    { removeAfterMs: null, backMs: 2000, hasLeader: true },
+  ])(
+    'Q12b: two voters crash $backMs ms after two others return (removeAfterMs: $removeAfterMs, leader: $hasLeader)',
+    async ({ removeAfterMs, backMs, hasLeader }) => {
+      const sim = await led({ vote: { voters: FIVE, removeAfterMs } });
+      for (const id of ['n4', 'n5']) sim.leave(id);
+      await sim.run(30_000);
+      for (const id of ['n4', 'n5']) sim.restart(id);
+      await sim.run(backMs);
+
+      for (const id of ['n1', 'n2']) sim.crash(id);
+      await sim.run(10_000);
+      expect(isLed(sim)).toBe(hasLeader);
+
+      sim.restart('n1');
+      await nextLeader(sim);
+    },
+  );
+
   it('Q12: removal requires removeAfterMs, and minVoters sets the lower bound', async () => {
     const never = await led({ vote: { voters: FIVE, removeAfterMs: null } });
     const lower = await led({ vote: { minVoters: 2 } });
