@@ -19,6 +19,9 @@ export interface PostgresFenceOptions<Client extends PostgresClient = PostgresCl
    * A `Pool` from `pg`. The fence listens for `error` events on it and its clients, so that a lost
    * connection does not crash the process. Set the pool's `connectionTimeoutMillis` and
    * `query_timeout` to limit the wait for a database that does not respond.
+   *
+   * Its `search_path` must never change. Otherwise the fence can create a second table in another
+   * schema, and admit a stale epoch.
    */
   readonly pool: PostgresPool<Client>;
   /** The high-water mark's key in the table `doyen_fences`. Use one per resource. */
