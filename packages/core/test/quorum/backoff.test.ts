@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest';
 import { PollingStation } from './polling-station.ts';
 
-/** Counts the vote requests that a voter sends in a minute without an answer. */
+/** Counts the vote requests that a voter sends in a minute of failed campaigns. */
 function countRequests(options: { maxBackoffMs?: number }): number {
   const station = new PollingStation({}, { backoffFactor: 10, ...options });
+  station.isOpposed = true;
   station.run(60_000);
   return station.replies('request-vote').length;
 }

@@ -35,6 +35,7 @@ describe('a campaigning voter', () => {
 
   it('Q5: it backs off until it hears from a leader', () => {
     const station = new PollingStation();
+    station.isOpposed = true;
     const asked = (ms: number) => {
       station.said.length = 0;
       station.run(ms);

@@ -7,6 +7,7 @@ import {
   type VotingOptions,
 } from '../../../../test-support/simulated-cluster.ts';
 import { JobLog, keepBlocking } from '../../../../test-support/slow-members.ts';
+import { PollingStation, vote } from './polling-station.ts';
 
 async function start(options: VotingOptions = {}) {
   const jobs = new JobLog();
@@ -64,3 +65,63 @@ it.each([600, 1000, 1400, 5000])(
     expect(await sim.runUntil(() => jobs.starts.length > 0)).toBeGreaterThan(3000);
   },
 );
+
+const THREE = ['n1', 'n2', 'n3'];
+const FIVE = [...THREE, 'n4', 'n5'];
+
+describe('voters with slow stores or links', () => {
+  it.each([
+    { writeMs: 800, stickyMs: 3000, withinMs: 10_000 },
+    { writeMs: 4000, stickyMs: 15_000, withinMs: 40_000 },
+  ])('Q5e: elect a leader with writes of $writeMs ms', async ({ writeMs, stickyMs, withinMs }) => {
+    const { sim, jobs, failOver } = await start({ vote: { stickyMs } });
+    for (const id of THREE) sim.store(id).delay(writeMs);
+    expect(await failOver()).toBeLessThan(withinMs);
+
+    await sim.run(20_000);
+    expect(jobs.starts).toHaveLength(1);
+  });
+
+  it('Q5e: elect a leader with round trips of 1.6 s', async () => {
+    const { sim, jobs, failOver } = await start();
+    sim.net.latency([800, 820]);
+    await sim.run(20_000);
+    expect(await failOver()).toBeLessThan(20_000);
+
+    await sim.run(20_000);
+    expect(jobs.starts).toHaveLength(1);
+  });
+});
+
+describe('a campaign that does not win', () => {
+  /** Wins the pre-vote, and returns how long it takes until the next one starts. */
+  function campaignMs(act: (station: PollingStation, epoch: number) => void): number {
+    const station = new PollingStation({}, { electionTimeoutMs: [3500, 3500] });
+    const { epoch } = station.until('request-vote');
+    station.hear(vote(epoch, { isPreVote: true }));
+    const startedAt = station.now;
+    act(station, epoch);
+
+    while (!station.until('request-vote').isPreVote) station.run(10);
+    return station.now - startedAt;
+  }
+
+  it('Q5e: waits for voters that are alive, but not forever', () => {
+    expect(campaignMs(() => undefined)).toBeCloseTo(7500, -2);
+  });
+
+  it('Q5e: ends after 1.5 s if the vote is split, however many have failed before', () => {
+    const station = new PollingStation({}, { electionTimeoutMs: [3500, 3500], preVote: false });
+    const startsAt: number[] = [];
+    for (let epoch = 5; epoch <= 8; epoch++) {
+      while (station.until('request-vote').epoch < epoch) station.run(10);
+      startsAt.push(station.now);
+      station.hear(vote(epoch, { denial: 'voted' }));
+    }
+
+    const [first = 0] = startsAt;
+    expect(startsAt.map((at) => at - first)).toEqual(
+      [0, 1500, 3000, 4500].map((ms) => expect.closeTo(ms, -2)),
+    );
+  });
+});
