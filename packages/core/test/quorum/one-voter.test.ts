@@ -63,11 +63,8 @@ describe('a campaigning voter', () => {
     expect(station.now - heardAt).toBeLessThanOrEqual(3300);
   });
 
-  it.each([
-    { preVote: false, waitMs: 3500 },
-    { preVote: true, waitMs: 0 },
-  ])('Q5c: with preVote: $preVote, a vote delays it by $waitMs ms', ({ preVote, waitMs }) => {
-    const station = new PollingStation({}, { preVote });
+  it('Q5c: a vote restarts its election timeout', () => {
+    const station = new PollingStation();
     station.hear(beat(5));
     deliver(station.machine, 'you', claim(5), station.now);
 
@@ -79,8 +76,23 @@ describe('a campaigning voter', () => {
 
     const votedAt = station.now;
     station.until('request-vote');
-    expect(station.now - votedAt).toBeGreaterThanOrEqual(waitMs);
-    expect(station.now - votedAt).toBeLessThanOrEqual(waitMs + 300);
+    expect(station.now - votedAt).toBeGreaterThanOrEqual(3500);
+    expect(station.now - votedAt).toBeLessThanOrEqual(3800);
+  });
+
+  it('Q5c: it campaigns promptly if the candidate that it voted for leaves', () => {
+    const station = new PollingStation();
+    station.hear(ask(5));
+    deliver(
+      station.machine,
+      'you',
+      asMessage(record({ status: 'left', incarnation: 2 })),
+      station.now,
+    );
+
+    const leftAt = station.now;
+    station.until('request-vote');
+    expect(station.now - leftAt).toBeLessThanOrEqual(300);
   });
 
   it("Q5c, Q6e: repeating its vote after the winner's heartbeat does not end its promise", () => {

@@ -125,3 +125,17 @@ describe('a campaign that does not win', () => {
     );
   });
 });
+
+describe('five voters', () => {
+  it.each([1, 2, 3])(
+    'Q5c: let the winner store its config, although that is slow (seed %d)',
+    async (seed) => {
+      const { sim, jobs, failOver } = await start({ seed, vote: { voters: FIVE } });
+      for (const id of FIVE) sim.store(id).delay(400);
+      await failOver();
+
+      await sim.run(10_000);
+      expect(jobs.starts).toHaveLength(1);
+    },
+  );
+});
