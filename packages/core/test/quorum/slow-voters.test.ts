@@ -127,6 +127,21 @@ describe('a campaign that does not win', () => {
 });
 
 describe('five voters', () => {
+  it.each([
+    { writeMs: 800, latencyMs: 10, withinMs: 10_000 },
+    { writeMs: 2500, latencyMs: 10, withinMs: 30_000 },
+    { writeMs: 0, latencyMs: 800, withinMs: 11_000 },
+  ])(
+    'Q5a: take turns, with writes of $writeMs ms and a latency of $latencyMs ms',
+    async ({ writeMs, latencyMs, withinMs }) => {
+      const { sim, failOver } = await start({ vote: { voters: FIVE } });
+      for (const id of FIVE) sim.store(id).delay(writeMs);
+      sim.net.latency([latencyMs, latencyMs + 20]);
+      await sim.run(15_000);
+      expect(await failOver()).toBeLessThan(withinMs);
+    },
+  );
+
   it.each([1, 2, 3])(
     'Q5c: let the winner store its config, although that is slow (seed %d)',
     async (seed) => {
@@ -138,4 +153,20 @@ describe('five voters', () => {
       expect(jobs.starts).toHaveLength(1);
     },
   );
+});
+
+it('Q5a: an outage of its store does not make a voter wait longer in later failovers', async () => {
+  const { sim, jobs, leader, followers } = await start({ vote: { voters: FIVE } });
+  const [first = '', second = ''] = followers;
+  sim.store(second).fail('write');
+  sim.restart(second);
+  await sim.run(8000);
+  sim.store(second).fail(null);
+  await sim.runUntil(() => sim.node(second).voters.role === 'voter');
+
+  for (const id of others(sim, leader, first, second)) sim.node(id).leadership.setCandidacy(false);
+  await sim.run(4000);
+  sim.crash(first);
+  sim.leave(leader);
+  expect(await sim.runUntil(() => jobs.starts.length > 0)).toBeLessThan(1000);
 });

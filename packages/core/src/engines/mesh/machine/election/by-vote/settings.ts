@@ -38,7 +38,8 @@ export interface QuorumOptions<Evidence = unknown> {
    */
   readonly electionTimeoutMs?: readonly [number, number];
   /**
-   * The extra campaign delay per rank. At least 1200 while timers are throttled.
+   * The extra campaign delay per rank. It is at least as long as two writes and a round trip have
+   * recently taken, and at least 1200 while timers are throttled.
    * @defaultValue 400
    */
   readonly rankStepMs?: number;
