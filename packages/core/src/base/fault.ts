@@ -13,7 +13,7 @@
  * - `epoch-out-of-reach`: an implausibly high epoch was ignored. Check the system clock, and the
  *   value held by the fence or store.
  * - `no-leader`: a `quorum()` cluster stays without a leader. Restore the voters that the message
- *   names.
+ *   names. If enough are reachable, their stores or links may be too slow, so raise `stickyMs`.
  * - `work-failed`: `lead()` work threw, or one of its fences could not be opened. It runs again
  *   after a backoff. Check the `cause`.
  * - `work-blocked`: this member wants the job, but the leader cannot hand over to it, and does not

@@ -86,7 +86,7 @@ describe('a cluster without a leader', () => {
     for (const count of [1, 2]) {
       for (const id of ['n2', 'n3']) sim.crash(id);
       await sim.run(90_000);
-      const reason = expect.stringMatching(/needs 2 of .* Unreachable: n2, n3\./);
+      const reason = expect.stringMatching(/needs 2 of .* Unreachable: n2, n3\. [^.]*\.$/);
       expect(reasonsOf(sim, 'n1')).toEqual(Array(count).fill(reason));
       for (const id of ['n2', 'n3']) sim.restart(id);
       await nextLeader(sim);
@@ -116,6 +116,25 @@ describe('a cluster without a leader', () => {
     await sim.run(20_000);
     expect(reasonsOf(sim, 'n2')).toEqual([expect.stringContaining('Not a candidate: n1, n2, n3.')]);
   });
+
+  it.each([
+    ['stores', (sim: Simulation, ms: number) => sim.store('n3').delay(ms)],
+    ['links', (sim: Simulation, ms: number) => sim.net.impair('n3', { lagMs: ms / 3 })],
+  ])(
+    'Q15: names slow %s as a likely cause, and recovers when they speed up',
+    async (_, slowDown) => {
+      const sim = await led();
+      slowDown(sim, 9000);
+      sim.crash('n1');
+      await sim.run(30_000);
+      expect(reasonsOf(sim, 'n2').at(-1)).toMatch(
+        /Unreachable: n1\..* stores or links .* Raise stickyMs/,
+      );
+
+      slowDown(sim, 0);
+      await nextLeader(sim, sim.running, 30_000);
+    },
+  );
 
   it('Q15: reports nothing for a failover, or for its own pause', async () => {
     const sim = await led();

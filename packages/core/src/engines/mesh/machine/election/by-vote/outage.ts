@@ -74,7 +74,15 @@ export class OutageReporter {
         ? `${problem.label}: ${affected.join(', ')}. ${problem.remedy}`
         : [];
     });
+    if (this.#couldElect(ids)) causes.push(TOO_SLOW);
     return `The cluster has no leader: ${need} (${ids.join(', ')}). ${causes.join(' ') || ALL_PRESENT}`;
+  }
+
+  /** Whether a majority is reachable with its stores, and includes a candidate. */
+  #couldElect(ids: readonly string[]): boolean {
+    const problems = ids.map((id) => this.#problemOf(id));
+    const voting = problems.filter((problem) => problem === null || problem === INELIGIBLE);
+    return this.#isBootstrapped && voting.includes(null) && voting.length >= majorityOf(ids.length);
   }
 
   #problemOf(id: string): typeof UNREACHABLE | null {
@@ -111,6 +119,8 @@ const INELIGIBLE = {
   remedy: 'Check their store, minEpoch and candidate options, and their faults.',
 };
 const PROBLEMS = [UNREACHABLE, WIPED, INELIGIBLE];
+const TOO_SLOW =
+  'Enough voters are reachable, so slow stores or links are a likely cause, or a voter that keeps blocking. Raise stickyMs on every voter, and check that each has a working store from this cluster.';
 const ALL_PRESENT =
   'All are reachable. Check that each has the same voters option, and a working store from this cluster.';
 
