@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { keepBlocking } from '../../../../test-support/slow-members.ts';
 import { service } from '../../src/features/service/index.ts';
 import type { Feature } from '../../src/node/feature.ts';
 import type { Simulation } from '../../src/testing/index.ts';
@@ -16,6 +17,18 @@ const handoversOf = (sim: Simulation, id: string) =>
 function restless(sim: Simulation, id: string): Feature {
   return { propose: () => ({ reason: 'work-stuck', targets: sim.node(id).members }) };
 }
+
+it('A3a: failed transfers to a member that keeps blocking back off', async () => {
+  const sim = await start({ engine: 'mesh' });
+  // Each transfer starts in a break, and its offer arrives during the next block.
+  sim.net.latency([200, 200]);
+  sim.node('n1').features.add(restless(sim, 'n1'));
+  keepBlocking(sim, ['n2'], { blockMs: 7000, breakMs: 300 });
+
+  await sim.run(2 * MINUTE);
+  expect(handoversOf(sim, 'n1').length).toBeLessThanOrEqual(5);
+  expect(new Set(handoversOf(sim, 'n1'))).toEqual(new Set(['work-stuck n2 failed']));
+});
 
 describe.each(ENGINES)('the handover policy over the %s engine', (engine) => {
   it('A2: preferVisible waits until the visible member has the working services', async () => {
