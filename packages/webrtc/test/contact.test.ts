@@ -140,6 +140,18 @@ test.each([
   expect(FakeSocket.made).toHaveLength(socketCount);
 });
 
+test('S30: discovery waits only once, although the server keeps announcing a warm-up', async () => {
+  const { pending } = await startScripted();
+  FakeSocket.last.admit({ warmupMs: 2_500 });
+  FakeSocket.last.end(1006);
+  await run(2_000);
+  FakeSocket.last.admit({ warmupMs: 2_500 });
+  await run(490);
+  expect(pending()).toEqual([]);
+  await run(20);
+  expect(pending()).toEqual([0]);
+});
+
 test('W12: the network is not blamed for an attempt that a busy peer has only just answered', async () => {
   const { faults } = await startAs('offerer');
   await run(4_900);

@@ -39,6 +39,12 @@ export class Room<C> {
     this.id = id;
   }
 
+  /** When the latest of the members that are away lost its socket, or `-Infinity` if none is. */
+  get lastAwayAt(): number {
+    const away = [...this.members.values()].filter(({ socket }) => socket === undefined);
+    return Math.max(...away.map(({ awaySince }) => awaySince));
+  }
+
   /** The room as `member` sees it. */
   viewOf(member: Member<C>): PeerInfo[] {
     return this.others(member).map(({ peer, meta, socket }) => ({

@@ -29,7 +29,7 @@ const MAX_ICE_SERVERS = 32;
 
 /** The longest that a client waits between attempts while the server does not answer (S22e). */
 export const MAX_OUTAGE_RETRY_MS = 2_000;
-/** How long after a server starts its former clients may still be returning (S30). */
+/** How long clients may take to return after a server starts (S30) or a socket is lost (S30b). */
 export const WARMUP_MS = MAX_OUTAGE_RETRY_MS + 500;
 
 /** The server refuses a `renew` that follows the socket's previous one sooner than this (S32). */
