@@ -71,6 +71,19 @@ test('W5i: an answerer ignores a repeated offer, and its calls name the last one
   expect(Connection.made).toHaveLength(1);
 });
 
+test('W4c: a link that ICE has lost is closed, but only after Chromium would report `failed`', async () => {
+  const { linkCount } = await startLinked();
+  const connection = Connection.last;
+  connection.setIceState('disconnected');
+
+  // Chromium takes 10 s, and leaks a connection that is closed while its report is queued.
+  await run(11_900);
+  expect(connection.isClosed).toBe(false);
+  await run(200);
+  expect(connection.isClosed).toBe(true);
+  expect(linkCount()).toBe(0);
+});
+
 test('W5b: a slow attempt continues while it makes progress', async () => {
   await startAs('offerer');
   const connection = Connection.last;
