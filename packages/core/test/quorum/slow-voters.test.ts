@@ -142,6 +142,13 @@ describe('five voters', () => {
     },
   );
 
+  it('Q5a: do not wait longer for a first in line whose own links are slow', async () => {
+    const { sim, followers, failOver } = await start({ vote: { voters: FIVE } });
+    sim.net.impair(followers[0] as string, { lagMs: 800 });
+    await sim.run(15_000);
+    expect(await failOver()).toBeLessThan(4400);
+  });
+
   it.each([1, 2, 3])(
     'Q5c: let the winner store its config, although that is slow (seed %d)',
     async (seed) => {
