@@ -11,17 +11,20 @@ export class JobLog {
 
   /** Pass this to `simulate()` as `started`. */
   readonly employ = (node: SimNode, sim: Simulation): void => {
-    const work = ({ signal }: { readonly signal: AbortSignal }) => {
-      const rivals = this.runners(sim).filter((id) => sim.awake.includes(id));
-      if (rivals.length > 0) this.overlaps.push(`${node.id} beside ${rivals.join(' and ')}`);
-
-      this.starts.push(node.id);
-      this.#running.add(node);
-      signal.addEventListener('abort', () => this.#running.delete(node));
-    };
+    const work = ({ signal }: { readonly signal: AbortSignal }) => this.record(node, sim, signal);
     // The call ends with the node, and the reason does not matter here.
     node.leadership.lead(work).catch(() => undefined);
   };
+
+  /** Records a run that lasts until `signal` aborts. */
+  record(node: SimNode, sim: Simulation, signal: AbortSignal): void {
+    const rivals = this.runners(sim).filter((id) => sim.awake.includes(id));
+    if (rivals.length > 0) this.overlaps.push(`${node.id} started beside ${rivals.join(' and ')}`);
+
+    this.starts.push(node.id);
+    this.#running.add(node);
+    signal.addEventListener('abort', () => this.#running.delete(node));
+  }
 
   forget(): void {
     this.starts.length = 0;

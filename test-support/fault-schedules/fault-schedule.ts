@@ -21,38 +21,47 @@ export interface FaultScheduleOptions {
   readonly tabs?: boolean;
 }
 
+/** `slow` is the final phase, in which members stay slow while their leader ends. */
+export type Fault = Incident | 'slow';
+
 /** A fault or a recovery from one. `reload` restarts a running node. */
-export type Fault =
+type Incident =
   | (typeof FAULTS)[number]
   | (typeof RANK_FAULTS)[number]
   | (typeof VOTING_FAULTS)[number]
   | (typeof TABS_FAULTS)[number];
 
 /**
- * Generates a random fault script. It ends by clearing all faults and requiring the remaining nodes
- * to converge. The same options produce the same script.
+ * Generates a random fault script. It then clears all faults and requires the remaining nodes to
+ * converge, and to replace their leader while some are slow. The same options produce the same
+ * script.
  */
 export function faultSchedule(options: FaultScheduleOptions): string[] {
   const { seed, nodes, forMs, without = [], voting = false, tabs = false } = options;
-  const known = knownFaults({ voting, tabs });
-  const faults = known.filter((fault) => !without.includes(fault));
+  const faults = incidentsOf({ voting, tabs }).filter((fault) => !without.includes(fault));
+  const hasSlowPhase = !without.includes('slow');
   const builder = new ScheduleBuilder(seededRandom(seed, 1_000_003), nodes, voting);
   if (tabs) builder.startTabs(seed);
-  else builder.start(seed);
+  else builder.start(seed, hasSlowPhase && !voting && seed % 2 === 0);
   const everyMs = options.everyMs ?? builder.pace();
   for (let passed = 0; passed < forMs; ) passed += builder.next(everyMs, faults);
   builder.calm();
+  if (hasSlowPhase) builder.slowPhase();
   return builder.lines;
 }
 
-/** Returns the applicable faults. Repeated entries are more likely to be picked. */
-export function knownFaults({
-  voting,
-  tabs,
-}: {
+interface Mode {
   readonly voting: boolean;
   readonly tabs: boolean;
-}): readonly Fault[] {
+}
+
+/** Returns the applicable faults. */
+export function knownFaults(mode: Mode): readonly Fault[] {
+  return [...incidentsOf(mode), 'slow'];
+}
+
+/** Repeated entries are more likely to be picked. */
+function incidentsOf({ voting, tabs }: Mode): readonly Incident[] {
   if (tabs) return TABS_FAULTS;
   return voting ? [...FAULTS, ...VOTING_FAULTS] : [...FAULTS, ...RANK_FAULTS];
 }
@@ -84,14 +93,13 @@ class ScheduleBuilder {
   }
 
   /** Most clusters start uniformly. The rest get skewed clocks and explicit start times. */
-  start(seed: number): void {
+  start(seed: number, hasStores: boolean): void {
     const isMixed = this.#random() < 0.4;
     const nodes = this.#ids.map((id) => `${id}${isMixed ? this.#mark() : ''}`);
     const strategy = this.#random() < 0.2 ? ' strategy=highest-id' : '';
     const quorum = this.#isVoting ? ` quorum=${this.#ids.join(',')}${quorumOptions(seed)}` : '';
-    this.lines.push(
-      `start seed=${seed} latency=5-30 jitter=on fence=on${strategy}${quorum} ${nodes.join(' ')}`,
-    );
+    const how = `latency=5-30 jitter=on fence=on${hasStores ? ' store=on' : ''}${strategy}${quorum}`;
+    this.lines.push(`start seed=${seed} ${how} ${nodes.join(' ')}`);
   }
 
   /** Picks a browser at random, since they order some events differently. */
@@ -108,7 +116,7 @@ class ScheduleBuilder {
   }
 
   /** Adds a delay and a fault. Returns the delay. */
-  next(everyMs: number, faults: readonly Fault[]): number {
+  next(everyMs: number, faults: readonly Incident[]): number {
     const ms = 1 + Math.floor(this.#random() * 2 * everyMs);
     this.lines.push(`run ${ms}`);
     this[this.#pick(faults)]();
@@ -126,6 +134,33 @@ class ScheduleBuilder {
       this.lines.push(`failover ${this.#pick(['crash', 'pause', 'leave'])}`);
     }
     this.lines.push('settle');
+  }
+
+  /** Ends the leader while others stay slow, within the limits that the guarantees state. */
+  slowPhase(): void {
+    this.lines.push('muster', `slow ${this.#slowness()}`);
+    // A voter's blocks and round trips share one limit, so a quorum gets one kind at a time.
+    if (!this.#isVoting && this.#random() < 0.3) this.lines.push(`slow ${this.#slowness()}`);
+
+    const ends = ['crash', 'leave', 'pause', ...(this.#isOfTabs ? [] : ['kill', 'kill', 'refuse'])];
+    const together = this.#pick([0, 0, 0, 2, 3]);
+    this.lines.push(`run ${this.#integer(1, 15_000)}`);
+    this.lines.push(`outlast ${this.#pick(ends)} together=${together}`, 'settle');
+  }
+
+  #slowness(): string {
+    const kinds = ['stalls', 'stalls', 'store', ...(this.#isOfTabs ? [] : ['lag', 'loss'])];
+    const kind = this.#pick(kinds);
+    const from = `from=${this.#integer(0, this.#maxIds)}`;
+    if (kind === 'lag') return `lag 1 ${from} ms=${this.#pick([100, 400, 800])}`;
+    if (kind === 'loss') return `loss 1 ${from} rate=${this.#pick([0.02, 0.05])}`;
+
+    const who = `${this.#pick([1, 2, this.#maxIds])} ${from}`;
+    if (kind === 'store') return `store ${who} ms=${this.#pick([300, 800, 1500])}`;
+
+    const blockMs = this.#pick(this.#isVoting ? [1200, 2200, 2500] : [1200, 2500, 2500, 6000]);
+    const breakMs = this.#pick(this.#isVoting ? [2800, 5000] : [300, 1000, 2000, 5000]);
+    return `stalls ${who} blockMs=${blockMs} breakMs=${breakMs}`;
   }
 
   crash(): void {
@@ -243,10 +278,17 @@ class ScheduleBuilder {
     }
   }
 
-  /** The signaling server reports on a node, rightly or wrongly. */
+  /** The signaling server or a transport reports on a node, rightly or wrongly. */
   hint(): void {
     const id = this.#pick(['leader', this.#pick(this.#ids)]);
-    this.lines.push(`hint ${id} ${this.#pick(['away', 'away', 'present', 'unreachable'])}`);
+    const kind = this.#pick(['away', 'away', 'present', 'unreachable', 'silent', 'refused']);
+
+    // `silent` matters most for a phone that has just been locked (M22).
+    if (kind === 'silent' && this.#states.get(id) === 'up') {
+      this.lines.push(`hide ${id}`, 'run 200', `pause ${id}`, 'run 2600');
+      this.#states.set(id, 'paused');
+    }
+    this.lines.push(`hint ${id} ${kind}`);
   }
 
   cut(): void {
@@ -448,6 +490,7 @@ const VOTING_FAULTS = [
   'store',
   'voters',
   'voters',
+  'hint',
 ] as const satisfies readonly (keyof ScheduleBuilder)[];
 
 /** Faults for browser tabs. */

@@ -11,9 +11,11 @@ import {
   simulate,
 } from '../../packages/core/src/testing/simulator/simulate.ts';
 import { isLed, leaderOf } from '../simulated-cluster.ts';
+import { JobLog } from '../slow-members.ts';
 import { Lineage } from './lineage.ts';
 import { Progress } from './progress.ts';
-import { agrees, perform, strategyOf } from './script.ts';
+import { agrees, parse, perform, strategyOf } from './script.ts';
+import { SlowPhase } from './slow-phase.ts';
 
 /**
  * Drives a simulated cluster from a script. The first line is `start`, followed by:
@@ -23,10 +25,12 @@ import { agrees, perform, strategyOf } from './script.ts';
  * - `quorum=n1,n2,n3` (the initial voters), optionally with `preVote=off` and `evidence=on`.
  * - `engine=tabs`, optionally with `browser=webkit`.
  * - `fence=on`, which makes each leader write to a fenced resource.
+ * - `store=on`, which makes the nodes of a rank-based election store their epochs.
  *
  * `write n1` writes with the node's latest token, even if that term has ended. `settle` clears all
  * faults and fails unless the nodes converge in time (`within=5000`). `failover crash` crashes a
- * minority of the voters, and fails unless the rest elect a leader. See `perform` for the others.
+ * minority of the voters, and fails unless the rest elect a leader. `muster` restarts every stopped
+ * node, and makes all of them candidates. See `SlowPhase` and `perform` for the others.
  */
 export class ScriptRunner {
   readonly sim: Simulation;
@@ -41,13 +45,13 @@ export class ScriptRunner {
   readonly #nonCandidates = new Set<string>();
   /** The latest term of each node that works on a fence. */
   readonly #terms = new Map<string, Term>();
+  readonly #jobs = new JobLog();
+  readonly #slowPhase: SlowPhase;
 
   /** @throws TypeError if the line is not a `start` command. */
   constructor(line: string, options: Pick<SimulateOptions, 'trace' | 'replay'> = {}) {
-    const [verb, ...words] = line.trim().split(/\s+/);
+    const { verb, words, values } = parse(line);
     if (verb !== 'start') throw new TypeError(`a script must begin with start, got ${line}`);
-    const pairs = words.filter((word) => word.includes('=')).map((word) => word.split('='));
-    const values = new Map(pairs.map(([name = '', value = '']) => [name, value]));
     const [low = 10, high = 10] = (values.get('latency') ?? '10-10').split('-').map(Number);
     const rank = strategyOf(values.get('strategy') ?? 'oldest-node');
     this.#initialVoters = values.get('quorum')?.split(',') ?? [];
@@ -72,22 +76,29 @@ export class ScriptRunner {
     this.sim = simulate({
       ...options,
       seed,
-      nodes: words.filter((word) => !word.includes('=')).map(startOf),
+      nodes: words.map(startOf),
       latencyMs: [low, high],
       jitter: values.get('jitter') === 'on',
       ...(isOfTabs ? { engine: 'tabs', browser: browserOf(values) } : { election }),
+      ...(values.get('store') === 'on' && { store: true }),
       started: (node, sim) => {
         latestOwner.id = node.id;
         if (voters.length === 0 && !isOfTabs) this.#lineage.follow(node);
-        if (values.get('fence') === 'on') startFencedWork(node, sim, this.#terms);
+        if (values.get('fence') === 'on') startFencedWork(node, sim, this.#terms, this.#jobs);
       },
     });
+    this.#slowPhase = new SlowPhase(this.sim, this.#jobs, voters.length > 0);
   }
 
   async execute(line: string): Promise<void> {
-    const [verb, argument] = line.trim().split(/\s+/);
-    if (verb === 'settle') return this.#settle(Number(argument?.split('=')[1] ?? AGREEMENT_MS));
-    if (verb === 'failover') return this.#failOver(argument ?? 'crash');
+    const { verb, words, values } = parse(line);
+    const [how = 'crash'] = words;
+    if (verb === 'settle') return this.#settle(Number(values.get('within') ?? AGREEMENT_MS));
+    if (verb === 'failover') return this.#failOver(how);
+    if (verb === 'muster') return this.#muster();
+    if (verb === 'slow') return this.#slowPhase.slow(words, values);
+    if (verb === 'outlast')
+      return this.#slowPhase.outlast(how, Number(values.get('together') ?? 0));
 
     if (verb === 'run') this.#commit();
     await this.#perform(line);
@@ -129,6 +140,14 @@ export class ScriptRunner {
 
     await this.#ensureCandidate(survivors);
     await sim.runUntil(() => isLed(sim, survivors), { withinMs: AGREEMENT_MS });
+  }
+
+  async #muster(): Promise<void> {
+    const { sim } = this;
+    for (const id of sim.ids) {
+      await this.execute(sim.running.includes(id) ? `candidacy ${id} on` : `restart ${id}`);
+    }
+    await this.#settle(AGREEMENT_MS);
   }
 
   /** Writes to the fence like an application that does not check whether its term is valid. */
@@ -219,7 +238,12 @@ function browserOf(values: ReadonlyMap<string, string>): 'chromium' | 'webkit' {
 }
 
 /** Makes a node write to a fenced resource five times per second while its term is valid. */
-function startFencedWork(node: SimNode, sim: Simulation, terms: Map<string, Term>): void {
+function startFencedWork(
+  node: SimNode,
+  sim: Simulation,
+  terms: Map<string, Term>,
+  jobs: JobLog,
+): void {
   let latest: Term | null = null;
   node.leadership.addEventListener('change', (change) => {
     if (latest === null) return;
@@ -230,6 +254,7 @@ function startFencedWork(node: SimNode, sim: Simulation, terms: Map<string, Term
     latest = term;
     terms.set(node.id, term);
     const { signal, token } = term;
+    jobs.record(node, sim, signal);
     while (!signal.aborted) {
       if (term.isValid()) sim.fence('work').admit(token);
       await sim.sleep(WORK_MS, { signal, node: node.id });

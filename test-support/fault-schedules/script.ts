@@ -17,13 +17,18 @@ import type { Hint } from '../../packages/core/src/transport/transport.ts';
  * @throws TypeError if the line is invalid, or SimulationError if the simulation fails.
  */
 export async function perform(sim: Simulation, line: string): Promise<void> {
-  const [verb = '', ...rest] = line.trim().split(/\s+/);
+  const { verb, words, values } = parse(line);
   const command = COMMANDS.get(verb);
   if (command === undefined) throw new TypeError(`no such command in a script: ${line}`);
+  await command(sim, words, values);
+}
+
+/** Splits a line into its command, its arguments and its `name=value` pairs. */
+export function parse(line: string): { verb: string; words: string[]; values: Values } {
+  const [verb = '', ...rest] = line.trim().split(/\s+/);
   const words = rest.filter((word) => !word.includes('='));
   const pairs = rest.filter((word) => word.includes('=')).map((word) => word.split('='));
-  const values = new Map(pairs.map(([name = '', value = '']) => [name, value]));
-  await command(sim, words, values);
+  return { verb, words, values: new Map(pairs.map(([name = '', value = '']) => [name, value])) };
 }
 
 /** Whether all running nodes agree on the members, the epoch, and a leader that confirms it. */

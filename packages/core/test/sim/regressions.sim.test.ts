@@ -31,7 +31,7 @@ describe('regressions', () => {
 /**
  * These seeds were found before the following faults existed, which would change their schedules.
  */
-const without = ['tiebreaker', 'hint'] as const;
+const without = ['tiebreaker', 'hint', 'slow'] as const;
 
 it.each([
   ['abandons a leader', { seed: 10_000_613, nodes: 16, forMs: 90_000 }],
@@ -57,7 +57,9 @@ it.each([
   ['Q1: a lone voter leads once its store recovers', { seed: 1_998_383, nodes: 1, voting: true }],
   ['Q1: the same, after other faults', { seed: 1_998_402, nodes: 1, voting: true }],
 ])('%s', async (_, options) => {
-  expect((await runSchedule({ ...options, forMs: 60_000, without: ['swap'] })).error).toBeNull();
+  expect(
+    (await runSchedule({ ...options, forMs: 60_000, without: [...without, 'swap'] })).error,
+  ).toBeNull();
 });
 
 /** Runs a script on five nodes and checks that they converge. */
