@@ -40,6 +40,19 @@ describe('a voter that keeps blocking', () => {
     expect(jobs.starts).toEqual(followers.slice(0, 1));
   });
 
+  it('Q6: never restarts the job with blocks just under 1.9 s', async () => {
+    const { sim, jobs, followers, failOver } = await start();
+    await failOver();
+    keepBlocking(
+      sim,
+      followers.filter((id) => !jobs.starts.includes(id)),
+      { blockMs: 1800, breakMs: 730 },
+    );
+
+    await sim.run(40_000);
+    expect(jobs.starts).toHaveLength(1);
+  });
+
   it('Q6c: does not depose a leader that was elected during its stall', async () => {
     const voters = ['n1', 'n2', 'n3', 'n4', 'n5'];
     const { sim, jobs, followers, failOver } = await start({ vote: { voters, preVote: false } });
@@ -72,7 +85,7 @@ const FIVE = [...THREE, 'n4', 'n5'];
 describe('voters with slow stores or links', () => {
   it.each([
     { writeMs: 800, stickyMs: 3000, withinMs: 10_000 },
-    { writeMs: 4000, stickyMs: 15_000, withinMs: 40_000 },
+    { writeMs: 8000, stickyMs: 15_000, withinMs: 60_000 },
   ])('Q5e: elect a leader with writes of $writeMs ms', async ({ writeMs, stickyMs, withinMs }) => {
     const { sim, jobs, failOver } = await start({ vote: { stickyMs } });
     for (const id of THREE) sim.store(id).delay(writeMs);
