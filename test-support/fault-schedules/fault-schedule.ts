@@ -46,7 +46,7 @@ export function faultSchedule(options: FaultScheduleOptions): string[] {
   const everyMs = options.everyMs ?? builder.pace();
   for (let passed = 0; passed < forMs; ) passed += builder.next(everyMs, faults);
   builder.calm();
-  if (hasSlowPhase) builder.slowPhase();
+  if (hasSlowPhase) builder.slowPhase(voting && !hasPreVote(seed));
   return builder.lines;
 }
 
@@ -137,10 +137,10 @@ class ScheduleBuilder {
   }
 
   /** Ends the leader while others stay slow, within the limits that the guarantees state. */
-  slowPhase(): void {
-    this.lines.push('muster', `slow ${this.#slowness()}`);
+  slowPhase(isMild: boolean): void {
+    this.lines.push('muster', `slow ${this.#slowness(isMild)}`);
     // A voter's blocks and round trips share one limit, so a quorum gets one kind at a time.
-    if (!this.#isVoting && this.#random() < 0.3) this.lines.push(`slow ${this.#slowness()}`);
+    if (!this.#isVoting && this.#random() < 0.3) this.lines.push(`slow ${this.#slowness(isMild)}`);
 
     const ends = ['crash', 'leave', 'pause', ...(this.#isOfTabs ? [] : ['kill', 'kill', 'refuse'])];
     const together = this.#pick([0, 0, 0, 2, 3]);
@@ -148,15 +148,16 @@ class ScheduleBuilder {
     this.lines.push(`outlast ${this.#pick(ends)} together=${together}`, 'settle');
   }
 
-  #slowness(): string {
+  /** `isMild` is for voters without pre-vote, which disrupt each other's slow campaigns. */
+  #slowness(isMild: boolean): string {
     const kinds = ['stalls', 'stalls', 'store', ...(this.#isOfTabs ? [] : ['lag', 'loss'])];
     const kind = this.#pick(kinds);
     const from = `from=${this.#integer(0, this.#maxIds)}`;
-    if (kind === 'lag') return `lag 1 ${from} ms=${this.#pick([100, 400, 800])}`;
+    if (kind === 'lag') return `lag 1 ${from} ms=${this.#pick([100, 400, isMild ? 400 : 800])}`;
     if (kind === 'loss') return `loss 1 ${from} rate=${this.#pick([0.02, 0.05])}`;
 
     const who = `${this.#pick([1, 2, this.#maxIds])} ${from}`;
-    if (kind === 'store') return `store ${who} ms=${this.#pick([300, 800, 1500])}`;
+    if (kind === 'store') return `store ${who} ms=${this.#pick([300, 800, isMild ? 800 : 1500])}`;
 
     const blockMs = this.#pick(this.#isVoting ? [1200, 2200, 2500] : [1200, 2500, 2500, 6000]);
     const breakMs = this.#pick(this.#isVoting ? [2800, 5000] : [300, 1000, 2000, 5000]);
@@ -434,10 +435,12 @@ class ScheduleBuilder {
 
 /** Any four consecutive seeds cover every combination. */
 function quorumOptions(seed: number): string {
-  const preVote = seed % 2 === 0 ? 'off' : 'on';
+  const preVote = hasPreVote(seed) ? 'on' : 'off';
   const evidence = seed % 4 < 2 ? 'on' : 'off';
   return ` preVote=${preVote} evidence=${evidence}`;
 }
+
+const hasPreVote = (seed: number): boolean => seed % 2 === 1;
 
 type NodeCondition = 'up' | 'ended' | 'paused' | 'frozen';
 

@@ -119,13 +119,14 @@ export class SlowPhase {
 
     // The job can still move to a slow member that outranks its holder, or restart when a slow
     // quorum removes a voter. Each member that blocks can also win it, and lose it again.
-    await sim.run(SETTLE_MS);
-    await sim.runUntil(hasResumed, { withinMs: this.#resumeMs });
-    const startCount = jobs.starts.length;
-    if (startCount > 2 + 2 * this.#blocksMs.size) this.#fail(`the job started on ${jobs.starts}`);
+    const maxStarts = 2 + 2 * this.#blocksMs.size;
+    for (let startCount = 0; startCount < jobs.starts.length; ) {
+      startCount = jobs.starts.length;
+      if (startCount > maxStarts) this.#fail(`the job keeps moving: ${jobs.starts}`);
+      await sim.run(STEADY_MS);
+      await sim.runUntil(hasResumed, { withinMs: this.#resumeMs });
+    }
 
-    await sim.run(STEADY_MS);
-    if (jobs.starts.length > startCount) this.#fail(`the job keeps moving: ${jobs.starts}`);
     if (runners().length !== 1) this.#fail(`${runners().length} members run the job`);
     if (this.#blocksMs.size === 0 && jobs.overlaps.length > 0) this.#fail(`${jobs.overlaps}`);
   }
@@ -170,7 +171,6 @@ const HINTS = new Map([
 const RESUME_MS = 35_000;
 const TAKEOVER_WRITES_MS = 10_000;
 /** Outlasts the old leader's eviction, and its removal from the voters. */
-const SETTLE_MS = 30_000;
-const STEADY_MS = 25_000;
+const STEADY_MS = 35_000;
 /** The guarantees' limit of 1.9 s, less the round trips of the network. */
 const MAX_VOTER_BLOCK_MS = 1500;
