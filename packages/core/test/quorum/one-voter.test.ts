@@ -15,6 +15,12 @@ function leader(): PollingStation {
 
 const leads = ({ machine, now }: PollingStation) => machine.validUntil(now) > 0;
 
+const LEAVE = asMessage(record({ status: 'left', incarnation: 2 }));
+
+function hint({ machine, now }: PollingStation, kind: 'away' | 'gone'): void {
+  machine.input(now, () => machine.hint('you', kind));
+}
+
 describe('a campaigning voter', () => {
   it('Q4: incoming vote requests do not postpone its campaign', () => {
     const station = new PollingStation();
@@ -80,19 +86,28 @@ describe('a campaigning voter', () => {
     expect(station.now - votedAt).toBeLessThanOrEqual(3800);
   });
 
-  it('Q5c: it campaigns promptly if the candidate that it voted for leaves', () => {
+  it.each([
+    ['leaves', (station: PollingStation) => deliver(station.machine, 'you', LEAVE, station.now), 0],
+    ['is gone', (station: PollingStation) => hint(station, 'gone'), 0],
+    ['is lost by signaling', (station: PollingStation) => hint(station, 'away'), 1000],
+  ])('Q5c: it campaigns promptly if the candidate that it voted for %s', (_, end, waitMs) => {
     const station = new PollingStation();
     station.hear(ask(5));
-    deliver(
-      station.machine,
-      'you',
-      asMessage(record({ status: 'left', incarnation: 2 })),
-      station.now,
-    );
+    station.silent = 'you';
+    end(station);
 
-    const leftAt = station.now;
+    const endedAt = station.now;
     station.until('request-vote');
-    expect(station.now - leftAt).toBeLessThanOrEqual(300);
+    expect(station.now - endedAt).toBeLessThanOrEqual(waitMs + 300);
+  });
+
+  it('Q5c, Q6e: repeating its vote for the loser does not end its promise to the winner', () => {
+    const station = new PollingStation();
+    const candidate = { ...SHE, instance: 'she-1' };
+    station.hear(ask(5, { candidate }), 'she');
+    station.hear(beat(5));
+    for (const epoch of [5, 6]) station.hear(ask(epoch, { candidate }), 'she');
+    expect(station.replies('vote').at(-1)?.denial).toBe('sticky');
   });
 
   it("Q5c, Q6e: repeating its vote after the winner's heartbeat does not end its promise", () => {
@@ -100,6 +115,15 @@ describe('a campaigning voter', () => {
     for (const message of [ask(5), beat(5), ask(5)]) station.hear(message);
     station.hear(ask(6, { candidate: { ...SHE, instance: 'she-1' } }), 'she');
     expect(station.replies('vote').map(({ denial }) => denial)).toEqual([null, null, 'sticky']);
+  });
+
+  it('Q5c, Q6c: repeating a stored vote does not end its silence after a clock jump', () => {
+    const candidate = { ...SHE, instance: 'she-1' };
+    const station = new PollingStation({ epoch: 5, votedFor: candidate });
+    station.machine.input(station.now, (machine) => machine.lifecycle('resume'));
+    station.hear(ask(5, { candidate }), 'she');
+    station.hear(ask(6));
+    expect(station.replies('vote').map(({ denial }) => denial)).toEqual([null, 'silent']);
   });
 
   it('Q5: a heartbeat ends its campaign and makes it a follower', () => {
