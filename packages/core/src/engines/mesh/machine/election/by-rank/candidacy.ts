@@ -1,63 +1,69 @@
 import { isDue } from '../../context.ts';
 import { MAX_TIMEOUT_MS } from '../../links/pings.ts';
+import { isAccused } from '../../members/entry.ts';
 import { pollSelfUpdate } from '../../members/gossip.ts';
 import { answeredAt, pingNow } from '../../members/pinger.ts';
 import { others, unsuspected } from '../../members/roster.ts';
 import type { View } from '../../members/view.ts';
+import type { CurrentClaim } from '../current-claim.ts';
 import {
   clearIneligible,
+  hasSubstitute,
   type Ineligibility,
   isEligible,
   markIneligible,
   STEADY_MS,
 } from '../eligibility.ts';
 
+interface CandidacyParts {
+  readonly view: View;
+  readonly current: CurrentClaim;
+  readonly ineligibility: Ineligibility;
+  /** Whether the others expect this node to take over, although one of them could lead instead. */
+  isAwaited(): boolean;
+}
+
 /**
  * How this node leaves the succession queue while it is too busy to claim (E8d), and how it returns
  * to the queue for any reason (E3c).
  */
 export class Candidacy {
-  readonly #view: View;
-  readonly #ineligibility: Ineligibility;
-  /** Whether the others expect this node to take over, although one of them could lead instead. */
-  readonly #isAwaited: () => boolean;
+  readonly #parts: CandidacyParts;
   /** When this node's last stall ended, and whether it came soon after another. */
   #lastStall = { endedAt: -Infinity, isRepeat: false };
   #wasCandidate = true;
   /** When this node became a candidate again, or `null` once the others know that it has. */
   #returnedAt: number | null = null;
 
-  constructor(view: View, ineligibility: Ineligibility, isAwaited: () => boolean) {
-    this.#view = view;
-    this.#ineligibility = ineligibility;
-    this.#isAwaited = isAwaited;
+  constructor(parts: CandidacyParts) {
+    this.#parts = parts;
   }
 
   /**
    * Whether some member may not know yet that this node is a candidate again (E3c).
    *
    * Members often return at the same instant, as when the database behind their stores recovers.
-   * Each would find the others ineligible, and all would claim. So each announces its return and
-   * then waits for replies, which the others' own returns and claims precede.
+   * Each would find the others ineligible, and all would claim. So each announces its return, and
+   * waits for the others to answer a ping. Links are ordered, so by then it has also received any
+   * return or claim of theirs that came first.
    */
   get isUnconfirmed(): boolean {
     return this.#returnedAt !== null;
   }
 
   stalled(gapMs: number): void {
-    const view = this.#view;
+    const { view, ineligibility } = this.#parts;
     const isRepeat = view.now - gapMs < this.#lastStall.endedAt + STEADY_MS;
     this.#lastStall = { endedAt: view.now, isRepeat };
 
     // Each further stall restarts the wait. Under `highestId()`, this node would otherwise return
     // after a fixed time, and preempt the leader only to stall again.
-    if (this.#ineligibility.has('busy'))
-      markIneligible(view, this.#ineligibility, 'busy', STEADY_MS);
+    if (ineligibility.has('busy')) markIneligible(view, ineligibility, 'busy', STEADY_MS);
   }
 
   poll(): void {
-    this.#pollBusy(this.#view);
-    this.#pollReturn(this.#view);
+    this.#pollBusy(this.#parts.view);
+    this.#pollReturn(this.#parts.view);
   }
 
   /**
@@ -68,15 +74,17 @@ export class Candidacy {
    * later failover to this node, and members that had stalled together would all withdraw.
    */
   #pollBusy(view: View): void {
-    const ineligibility = this.#ineligibility;
+    const { ineligibility, current, isAwaited } = this.#parts;
     const { endedAt, isRepeat } = this.#lastStall;
     const isHeldUp = isRepeat && view.graceSince === endedAt;
     if (!isHeldUp && !ineligibility.has('busy')) return;
 
-    // An unsteady leader is better than none.
-    if (!others(view).some(isEligible)) {
+    // An unsteady leader is better than none, and better than one that would not run the job.
+    const isLed = current.leader !== undefined && !isAccused(current.leader);
+    const isDispensable = isLed ? hasSubstitute(view) : others(view).some(isEligible);
+    if (!isDispensable) {
       clearIneligible(view, ineligibility, 'busy');
-    } else if (isHeldUp && view.self.record.candidate && this.#isAwaited()) {
+    } else if (isHeldUp && view.self.record.candidate && isAwaited()) {
       markIneligible(view, ineligibility, 'busy', STEADY_MS);
     }
   }
