@@ -6,6 +6,7 @@ import {
   votersOf,
   voting,
 } from '../../../../test-support/simulated-cluster.ts';
+import { block } from '../../../../test-support/slow-members.ts';
 import type { Simulation } from '../../src/testing/index.ts';
 
 const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5'];
@@ -135,6 +136,14 @@ describe('a cluster without a leader', () => {
       await nextLeader(sim, sim.running, 30_000);
     },
   );
+
+  it('Q15: is reported by voters that keep blocking', async () => {
+    const sim = await led();
+    sim.store('n3').delay(9000);
+    sim.leave('n1');
+    await block(sim, ['n2', 'n3'], { blockMs: 2500, breakMs: 6000 }, 4);
+    for (const id of sim.running) expect(reasonsOf(sim, id).at(-1)).toContain('stickyMs');
+  });
 
   it('Q15: reports nothing for a failover, or for its own pause', async () => {
     const sim = await led();

@@ -27,7 +27,7 @@ export class OutageReporter {
 
   constructor(parts: OutageParts) {
     this.#parts = parts;
-    this.postpone();
+    this.#postpone();
   }
 
   observe({ id, storageId }: Voter): void {
@@ -35,27 +35,32 @@ export class OutageReporter {
     if (entry) this.#storageIds.set(entry, storageId);
   }
 
-  /** Leaves enough time for an ordinary election. */
-  postpone(): void {
-    const { view, settings } = this.#parts;
-    this.#checkAt = view.now + settings.electionTimeoutMs[1] + GRACE_MS;
+  /** If a stall restarted the wait, voters that keep blocking would never report their outage. */
+  stalled(gapMs: number): void {
+    this.#checkAt += gapMs;
   }
 
   poll(hasLeader: boolean): void {
     const { view } = this.#parts;
     if (this.#hasOwnFault) {
-      this.postpone();
+      this.#postpone();
       return;
     }
 
     if (!hasLeader && view.now < this.#checkAt) return;
-    this.postpone();
+    this.#postpone();
 
     const message = hasLeader ? '' : this.#explain();
     if (message && message !== this.#reported) {
       emit(view, { type: 'fault', code: 'no-leader', message });
     }
     this.#reported = message;
+  }
+
+  /** Leaves enough time for an ordinary election. */
+  #postpone(): void {
+    const { view, settings } = this.#parts;
+    this.#checkAt = view.now + settings.electionTimeoutMs[1] + GRACE_MS;
   }
 
   #explain(): string {
