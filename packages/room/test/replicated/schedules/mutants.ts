@@ -155,7 +155,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R6: a wiped voter keeps its identity',
     profile: 'quorum-wipe',
-    seed: 3,
+    seed: 7,
     edits: [[DRIVER, 'SERVER_ID : `', 'SERVER_ID : this.#node.id ?? `']],
   },
   {
@@ -418,7 +418,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'R20: a failed journal keeps its vote',
     profile: 'quorum-disks',
-    seed: 3,
+    seed: 7,
     edits: [[STORAGE, '...this.#state, voter: null', '...this.#state']],
   },
   {
