@@ -68,7 +68,7 @@ export class SlowPhase {
       this.#jobs.forget();
       await this.#end(leader, how);
       await this.#stallTogether(leader, togetherCount);
-      await this.#judge(leader);
+      await this.#judge(leader, togetherCount > 0);
     }
 
     for (const cure of this.#cures.splice(0)) cure();
@@ -109,7 +109,7 @@ export class SlowPhase {
     await block(this.#sim, ids, { blockMs: 2200, breakMs: 5 }, count);
   }
 
-  async #judge(leader: string): Promise<void> {
+  async #judge(leader: string, haveAllStalled: boolean): Promise<void> {
     const sim = this.#sim;
     const jobs = this.#jobs;
     const runners = () => jobs.runners(sim).filter((id) => id !== leader);
@@ -118,8 +118,10 @@ export class SlowPhase {
     if (!this.#canStaySteady(leader)) return;
 
     // The job can still move to a slow member that outranks its holder, or restart when a slow
-    // quorum removes a voter. Each member that blocks can also win it, and lose it again.
-    const maxStarts = 2 + 2 * this.#blocksMs.size;
+    // quorum removes a voter. Each member that blocks can also win it, and lose it again. Those
+    // that have stalled together can return one by one, and each preempt the last (E8d).
+    const returnCount = haveAllStalled ? this.#electors(leader).length - 2 : 0;
+    const maxStarts = 2 + 2 * this.#blocksMs.size + Math.max(0, returnCount);
     for (let startCount = 0; startCount < jobs.starts.length; ) {
       startCount = jobs.starts.length;
       if (startCount > maxStarts) this.#fail(`the job keeps moving: ${jobs.starts}`);
