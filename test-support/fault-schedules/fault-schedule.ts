@@ -160,7 +160,9 @@ class ScheduleBuilder {
     if (kind === 'store') return `store ${who} ms=${this.#pick([300, 800, isMild ? 800 : 1500])}`;
 
     const blockMs = this.#pick(this.#isVoting ? [1200, 2200, 2500] : [1200, 2500, 2500, 6000]);
-    const breakMs = this.#pick(this.#isVoting ? [2800, 5000] : [300, 1000, 2000, 5000]);
+    // A voter whose blocks exceed the guarantees' limit needs long breaks to elect anybody in time.
+    const voterBreaksMs = blockMs > 1900 ? [2800, 5000] : [1000, 2800];
+    const breakMs = this.#pick(this.#isVoting ? voterBreaksMs : [300, 1000, 2000, 5000]);
     return `stalls ${who} blockMs=${blockMs} breakMs=${breakMs}`;
   }
 
