@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TestBrowser, TestTab } from './browser.ts';
 import { ProcessGroup } from './process-group.ts';
+import { openScreen, type Screen } from './screen.ts';
 import { WebDriverSession } from './web-driver.ts';
 
 /** WebKitGTK's MiniBrowser. It has no headless mode, so it runs on a virtual display. */
@@ -132,17 +133,10 @@ interface Session {
   readonly first: string;
 }
 
-interface Screen {
-  readonly group: ProcessGroup;
-  readonly display: string;
-}
-
 export async function launch(): Promise<TestBrowser> {
-  const file = process.env['DOYEN_XVFB'] ?? 'Xvfb';
-  const group = new ProcessGroup(file, ['-displayfd', '3', '-nolisten', 'tcp']);
-  const display = `:${await group.waitForOutput(/(\d+)/, 3)}`;
+  const screen = await openScreen();
   const home = await mkdtemp(path.join(tmpdir(), 'doyen-webkit-'));
-  return new WebKit({ screen: { group, display }, home });
+  return new WebKit({ screen, home });
 }
 
 /** Debian installs it in an architecture-specific directory. */

@@ -192,13 +192,13 @@ export class Office {
 /** Runs Chromium for the enclosing suite. Returns a function that starts a server for one test. */
 export function setUpOffices(
   kind: ServerKind,
-  { throttleAfterS = 600, needsVisibility = false } = {},
+  { throttleAfterS = 600, needsVisibility = false, canPrint = false } = {},
 ) {
   let chromium: Chromium;
   let pages: Awaited<ReturnType<typeof bundleApp>>;
   beforeAll(async () => {
     pages = await servePages();
-    chromium = await launchChromium({ throttleAfterS, needsVisibility });
+    chromium = await launchChromium({ throttleAfterS, needsVisibility, canPrint });
   });
   afterEach(async () => {
     await chromium.closeTabs();

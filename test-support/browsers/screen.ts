@@ -1,0 +1,14 @@
+import { ProcessGroup } from './process-group.ts';
+
+/** A virtual display, for a browser that needs a window. */
+export interface Screen {
+  readonly group: ProcessGroup;
+  /** The value for `DISPLAY`. */
+  readonly display: string;
+}
+
+export async function openScreen(): Promise<Screen> {
+  const file = process.env['DOYEN_XVFB'] ?? 'Xvfb';
+  const group = new ProcessGroup(file, ['-displayfd', '3', '-nolisten', 'tcp']);
+  return { group, display: `:${await group.waitForOutput(/(\d+)/, 3)}` };
+}
