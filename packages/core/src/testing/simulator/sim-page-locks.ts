@@ -11,6 +11,8 @@ export interface PageLocksParts {
   arrive(callback: () => void): void;
   /** Runs a task after the page has drained its backlog. */
   afterwards(callback: () => void): void;
+  /** Whether the page is in `print()`, where Chromium cannot run a lock's callback. */
+  isPrinting?(): boolean;
   /** Reports stolen locks late. See {@link SimPageLocks}. */
   readonly isWebKit: boolean;
 }
@@ -54,7 +56,7 @@ export class SimPageLocks implements Pick<LockManager, 'request' | 'query'> {
     const { signal, mode = 'exclusive', steal, ifAvailable } = options;
     if (signal?.aborted) return Promise.reject(signal.reason);
 
-    const { manager, clientId, toBrowser, toPage, arrive } = this.#parts;
+    const { manager, clientId, toBrowser, toPage, arrive, isPrinting } = this.#parts;
     return new Promise((resolve, reject) => {
       const release = () => toBrowser(() => manager.release(request));
       // Aborting works even after the grant, until the callback is invoked.
@@ -71,12 +73,21 @@ export class SimPageLocks implements Pick<LockManager, 'request' | 'query'> {
         if (isHeld) work.then(release, release);
       };
 
+      const answer = (isHeld: boolean) => {
+        if (!isPrinting?.()) {
+          arrive(() => this.#call(() => begin(isHeld)));
+          return;
+        }
+        release();
+        arrive(() => reject(new Error('The provided callback is no longer runnable.')));
+      };
+
       const request: LockRequest = {
         name,
         mode,
         clientId,
         how: steal ? 'steal' : ifAvailable ? 'ifAvailable' : 'wait',
-        answered: (isHeld) => toPage.send(() => arrive(() => this.#call(() => begin(isHeld)))),
+        answered: (isHeld) => toPage.send(() => answer(isHeld)),
         stolen: () => toPage.send(() => arrive(() => this.#revoke(() => reject(stolen())))),
       };
       signal?.addEventListener('abort', abort);
