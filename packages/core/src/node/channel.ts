@@ -28,7 +28,7 @@ export function isReserved(channel: string): boolean {
 export interface ChannelEventMap {
   /** A message arrived from another member. */
   message: ChannelMessageEvent;
-  /** Messages from a member were lost when their route changed. */
+  /** Messages from a member were lost, because their route changed or this page was paused. */
   gap: GapEvent;
   /** A message from an older term was dropped. */
   stale: StaleEvent;

@@ -25,6 +25,33 @@ export class LockNames {
 }
 
 /**
+ * Like `locks.request()`, but repeats a request whose grant was lost (B7f).
+ *
+ * If Chromium grants a lock to a page that is in `print()`, it cannot run the callback. It releases
+ * the lock and rejects with a plain `Error`, whereas a refusal or an abort is a `DOMException`.
+ */
+export function requestLock(
+  locks: Locks,
+  name: string,
+  options: LockOptions,
+  onGranted: () => Promise<void>,
+  attemptsLeft = MAX_REQUEST_ATTEMPTS,
+): Promise<void> {
+  let isGranted = false;
+  const request = locks.request(name, options, () => {
+    isGranted = true;
+    return onGranted();
+  });
+
+  return request.catch((error: unknown) => {
+    const isLost = !isGranted && Object(error).name === 'Error';
+    // The reason for a steal may no longer hold, and repeating it would depose a healthy leader.
+    if (!isLost || options.steal || attemptsLeft === 1) throw error;
+    return requestLock(locks, name, options, onGranted, attemptsLeft - 1);
+  });
+}
+
+/**
  * Acquires a lock and returns a function that releases it. Calls `lost` if the lock is stolen.
  * Rejects if it is not granted within `waitMs`.
  */
@@ -48,7 +75,7 @@ export async function hold(
 
   const { promise: released, resolve: release } = withResolvers<void>();
   let isHeld = false;
-  const holding = locks.request(name, { signal: patience.signal }, () => {
+  const holding = requestLock(locks, name, { signal: patience.signal }, () => {
     isHeld = true;
     grant(release);
     return released;
@@ -75,10 +102,13 @@ export function whenFree(locks: Locks, name: string, signal: AbortSignal, free: 
     }
   };
 
-  // Aborting rejects the request. After any other rejection, heartbeats still detect a failure.
-  locks.request(name, { mode: 'shared', signal }, onGranted).catch(() => undefined);
+  // Aborting rejects the request. The browser refuses one only if it refuses this page's own lock
+  // too, which is reported.
+  requestLock(locks, name, { mode: 'shared', signal }, onGranted).catch(() => undefined);
 }
 
 /** These locks are uncontended, so they are normally granted within milliseconds. */
 const GRANT_MS = 1_000;
 const WAIT_SLICES = 4;
+/** A page may print several documents in a row. */
+const MAX_REQUEST_ATTEMPTS = 10;
