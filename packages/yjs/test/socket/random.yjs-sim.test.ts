@@ -65,6 +65,13 @@ async function play(options: OfficeOptions & { seed: number }, hasOutages: boole
       await type(dice.below(6000));
       sim.resume(tab);
     },
+    async print() {
+      const tab = victim();
+      office.print(tab);
+      if (dice.once(3)) await open();
+      await type(dice.below(6000));
+      sim.resume(tab);
+    },
     async outage() {
       network.state = 'down';
       network.drop();
@@ -77,11 +84,12 @@ async function play(options: OfficeOptions & { seed: number }, hasOutages: boole
       write(editors.get(dice.pick(sim.awake)) ?? dice.pick([...outsiders.values()]));
   }
 
+  const outages = options.engine === 'tabs' ? (['outage', 'print', 'print'] as const) : OUTAGE;
   for (let opened = 0; opened < 3; opened++) await open();
   await sim.run(3000);
   for (let step = 0; step < 8; step++) {
     const endings = editors.size > 2 ? (['close', 'crash'] as const) : [];
-    await faults[dice.pick(['open', 'hang', ...endings, ...(hasOutages ? OUTAGE : [])])]();
+    await faults[dice.pick(['open', 'hang', ...endings, ...(hasOutages ? outages : [])])]();
     // Without signaling, a mesh that loses a second member before it has replaced the first takes
     // 20 s.
     await type(options.engine === 'mesh' ? 7000 : dice.below(3000));
@@ -117,7 +125,8 @@ describe.each(SETUPS)('$protocol with the $engine engine', (setup) => {
     play({ ...setup, seed }, false),
   );
 
-  it.each(seeds(4))('Y35: tabs lose no edit to outages and failovers (seed %i)', (seed) =>
-    play({ ...setup, seed }, true),
+  it.each(seeds(4))(
+    'Y35, Y40: tabs lose no edit to outages, printing and failovers (seed %i)',
+    (seed) => play({ ...setup, seed }, true),
   );
 });

@@ -7,6 +7,7 @@ import { onTestFinished, vi } from 'vitest';
 import type { Awareness } from 'y-protocols/awareness';
 import { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
+import type { SimPage } from '../../../core/src/testing/simulator/sim-browser.ts';
 import { sharedSocket } from '../../src/index.ts';
 import { groupOnNode } from '../../src/socket/groups.ts';
 import { HOCUSPOCUS } from '../../src/socket/protocols/hocuspocus.ts';
@@ -109,6 +110,12 @@ export class SimulatedOffice {
     this.network.drop(tab);
   }
 
+  /** Pauses a tab until `sim.resume()`, and makes it miss the other tabs' messages. */
+  print(tab: string): void {
+    this.sim.pause(tab);
+    (this.sim.node(tab).engine.platform as SimPage).print();
+  }
+
   close(): void {
     // Each y-websocket provider holds a listener for the process's exit.
     for (const { provider } of this.#editors.splice(0))
@@ -151,7 +158,9 @@ function openHocuspocus(document: Y.Doc, { room: name, node }: Entry) {
       super({
         ...target,
         attach: (listener) => groupOnNode(node as DoyenNode, 'key', target).add(listener),
-        onUnshare: (reason) => unshared.push(reason),
+        // Hocuspocus 3 reconnects even if it is destroyed during its backoff. In a real tab that has
+        // closed, that timer would not run.
+        onUnshare: (reason) => node?.state !== 'left' && unshared.push(reason),
       });
     }
   }
