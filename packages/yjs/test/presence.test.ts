@@ -54,12 +54,12 @@ describe('awareness', () => {
     const cluster = await start();
     const [one, other] = cluster.followers as [Tab, Tab];
     cluster.act(one.id, ({ provider }) => provider.disconnect());
-    const channel = cluster.sim.node(other.id).channel(`doyen.yjs.v1/${other.provider.room}`);
-    const send = channel.send.bind(channel);
-    channel.send = (to, data) => (to === one.id ? 'sent' : send(to, data));
+    const restore = cluster.intercept(other.id, ({ to }, send) =>
+      to === one.id ? 'sent' : send(),
+    );
     cluster.act(one.id, ({ provider }) => provider.connect());
     await cluster.sim.run(500);
-    channel.send = send;
+    restore();
     cluster.act(other.id, ({ doc }) => doc.getText('text').insert(0, 'more'));
     await cluster.sim.runUntil(() => names(one.provider.awareness).includes(other.id), {
       withinMs: 1_000,

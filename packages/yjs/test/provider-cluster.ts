@@ -1,4 +1,5 @@
 import './virtual-platform.ts';
+import type { SendResult } from '@doyen/core';
 import { type SimulateOptions, type Simulation, simulate } from '@doyen/core/testing';
 import * as Y from 'yjs';
 import { type DoyenProvider, doyenProvider, type ProviderFault } from '../src/index.ts';
@@ -12,7 +13,10 @@ export interface Tab {
   readonly faults: ProviderFault[];
 }
 
-export type ProviderClusterOptions = Omit<SimulateOptions, 'started'>;
+export interface ProviderClusterOptions extends Omit<SimulateOptions, 'started'> {
+  /** Whether tabs start without a document, so that the test opens them all. */
+  readonly isBlank?: boolean;
+}
 
 /** A cluster of tabs that have one document open, in virtual time. */
 export class ProviderCluster {
@@ -22,16 +26,52 @@ export class ProviderCluster {
   readonly #opened: Tab[] = [];
   readonly #contents = new Map<string, (doc: Y.Doc) => void>();
 
-  constructor(options: ProviderClusterOptions) {
+  constructor({ isBlank, ...options }: ProviderClusterOptions) {
     this.sim = simulate({
       ...options,
       started: (node) => {
         own(node);
         // Application code runs only after the page has loaded.
-        queueMicrotask(() => this.#open(node.id));
+        if (!isBlank) queueMicrotask(() => this.#load(node.id));
       },
     });
     enter(this.sim);
+  }
+
+  /** Opens a document on a node, besides any that it has open. */
+  open(id: string, room: string, doc = this.#createDoc()): Tab {
+    const provider = runAs(id, () => doyenProvider(doc, { node: this.sim.node(id), room }));
+    const tab: Tab = { id, doc, provider, faults: [] };
+    provider.on('fault', (fault) => tab.faults.push(fault));
+    this.#opened.push(tab);
+    return tab;
+  }
+
+  /**
+   * Passes whatever a node sends through `handle`, which calls `send()` unless the message is to be
+   * lost. Returns a function that undoes this.
+   */
+  intercept(
+    id: string,
+    handle: (
+      message: { to: string | null; data: Uint8Array },
+      send: () => SendResult,
+    ) => SendResult,
+  ): () => void {
+    const { engine } = this.sim.node(id);
+    const { send } = engine;
+    engine.send = (message) =>
+      handle({ to: message.to, data: message.data as Uint8Array }, () =>
+        send.call(engine, message),
+      );
+    return () => {
+      engine.send = send;
+    };
+  }
+
+  /** Sends data on the providers' channel, bypassing the sender's provider. */
+  sendRaw(from: string, to: string, data: unknown): void {
+    this.sim.node(from).engine.send({ channel: 'doyen/yjs', to, data, epoch: 0 });
   }
 
   /** Runs a user action in a tab. */
@@ -85,19 +125,18 @@ export class ProviderCluster {
     exit();
   }
 
-  #open(id: string): void {
+  #load(id: string): void {
     if (!this.sim.running.includes(id)) return;
+    const doc = this.#createDoc();
+    this.#contents.get(id)?.(doc);
+    this.tabs.set(id, this.open(id, 'notes', doc));
+  }
+
+  #createDoc(): Y.Doc {
     const doc = new Y.Doc();
     // Yjs orders concurrent edits by client id, so derive it from the seed for reproducibility.
     doc.clientID = 1 + ((this.#opened.length * 2_654_435_761 + this.sim.seed) % 2 ** 31);
-    this.#contents.get(id)?.(doc);
-    const provider = runAs(id, () =>
-      doyenProvider(doc, { node: this.sim.node(id), room: 'notes' }),
-    );
-    const tab: Tab = { id, doc, provider, faults: [] };
-    provider.on('fault', (fault) => tab.faults.push(fault));
-    this.tabs.set(id, tab);
-    this.#opened.push(tab);
+    return doc;
   }
 }
 

@@ -1,9 +1,10 @@
-import { getEventListeners } from 'node:events';
 import { type DoyenNode, join, MemoryNetwork, memory } from '@doyen/core';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Awareness } from 'y-protocols/awareness';
 import * as Y from 'yjs';
 import { doyenProvider, type ProviderOptions } from '../src/index.ts';
+import { encodeEnvelope } from '../src/provider/message.ts';
+import { Router } from '../src/provider/router.ts';
 import { ProviderCluster } from './provider-cluster.ts';
 import { runAs, timerCount } from './virtual-platform.ts';
 
@@ -83,30 +84,17 @@ describe('options', () => {
 });
 
 describe('teardown', () => {
-  /** Counts the listeners on a node. */
-  function listeners(cluster: ProviderCluster, id: string): number {
-    const node = cluster.sim.node(id);
-    const types = ['memberjoin', 'memberleave', 'memberalive', 'linkchange', 'statechange'];
-    const channel = node.channel(`doyen.yjs.v1/${cluster.tab(id).provider.room}`);
-    return [
-      ...types.map((type) => getEventListeners(node, type)),
-      getEventListeners(node.leadership, 'change'),
-      ...['message', 'gap', 'dropped'].map((type) => getEventListeners(channel, type)),
-    ].flat().length;
-  }
-
   test('Y8: destroy() is idempotent and leaks no timers or listeners', async () => {
     const cluster = new ProviderCluster({ seed: 7, nodes: 2 });
     undo.push(() => cluster.close());
     await cluster.sim.runUntil(() => cluster.running.every(({ provider }) => provider.synced));
     for (const { id, provider, doc } of cluster.running) {
-      const doubled = listeners(cluster, id);
       provider.destroy();
       provider.destroy();
       expect(provider.status).toBe('disconnected');
       await cluster.sim.run(100);
-      // Compare the difference, because the simulator adds its own listeners.
-      expect(doubled - listeners(cluster, id)).toBe(9);
+      const { rooms, stateListeners } = Router.of(cluster.sim.node(id));
+      expect([rooms.size, stateListeners.size]).toEqual([0, 0]);
       const { _observers } = doc as unknown as { _observers: Map<string, Set<unknown>> };
       expect([...(_observers.get('update') ?? [])]).toEqual([]);
     }
@@ -218,8 +206,8 @@ describe('a fault that nobody listens to', () => {
     const provider = runAs('n1', () => doyenProvider(new Y.Doc(), { node, room: 'r' }));
     undo.push(() => provider.destroy());
     if (hasListener) provider.on('fault', () => undefined);
-    const channel = cluster.sim.node('n2').channel('doyen.yjs.v1/r');
-    for (let at = 0; at < 3; at += 1) channel.send('n1', Uint8Array.of(99));
+    const malformed = encodeEnvelope('r', Uint8Array.of(99));
+    for (let at = 0; at < 3; at += 1) cluster.sendRaw('n2', 'n1', malformed);
     await cluster.sim.run(1_000);
     return warn.mock.calls.map((values) => values.slice(1).join(' '));
   }

@@ -2,7 +2,9 @@ import type * as Y from 'yjs';
 import type { ProviderCluster, Tab } from './provider-cluster.ts';
 import { runAs } from './virtual-platform.ts';
 
-/** Generates seeded random edits and faults. */
+const OTHER_ROOMS = Array.from({ length: 20 }, (_, index) => `other-${index}`);
+
+/** Generates seeded random edits and faults, while other documents open and close. */
 export class Storm {
   readonly #cluster: ProviderCluster;
   readonly #random: () => number;
@@ -10,6 +12,8 @@ export class Storm {
   readonly #pieces: { readonly text: string; readonly tab: Tab }[] = [];
   /** Tabs that were told to leave. They count as running until they have finished. */
   readonly #leavers = new Set<string>();
+  /** The latest provider of each tab for each of `OTHER_ROOMS`, whether open or destroyed. */
+  readonly #others = new Map<string, Tab>();
   #editCount = 0;
 
   constructor(cluster: ProviderCluster, seed: number) {
@@ -25,6 +29,7 @@ export class Storm {
       await sim.run(this.#random() * 400);
       if (this.#random() < 0.12) this.#fault();
       else this.#editSomewhere();
+      if (this.#random() < 0.5) this.#openOrClose();
     }
   }
 
@@ -54,6 +59,34 @@ export class Storm {
         return living.has(tab) ? count !== 1 : count > 1;
       })
       .map(({ text: piece }) => piece);
+  }
+
+  /** For each of the other documents, the surviving tabs that have it open. */
+  get otherRooms(): Tab[][] {
+    const { running } = this.#cluster.sim;
+    const open = [...this.#others.values()].filter(
+      ({ id, provider }) => running.includes(id) && provider.shouldConnect,
+    );
+    return OTHER_ROOMS.map((room) => open.filter(({ provider }) => provider.room === room));
+  }
+
+  #openOrClose(): void {
+    const id = this.#pick(this.#awake())?.id;
+    const room = this.#pick(OTHER_ROOMS);
+    if (!id || !room) return;
+
+    const key = `${id}/${room}`;
+    const previous = this.#others.get(key);
+    if (previous?.provider.shouldConnect) {
+      runAs(id, () => previous.provider.destroy());
+      return;
+    }
+
+    const tab = this.#cluster.open(id, room, this.#random() < 0.5 ? previous?.doc : undefined);
+    this.#others.set(key, tab);
+    runAs(id, () => tab.doc.getText('text').insert(0, `<${key}>`));
+    // The user moves on before any member has answered.
+    if (this.#random() < 0.3) runAs(id, () => tab.provider.destroy());
   }
 
   #editSomewhere(): void {

@@ -94,10 +94,7 @@ describe('edits', () => {
     const ends = [cluster.sim.node(one.id), cluster.sim.node('n4')];
     const undo = ends.map((node, at) => {
       const other = ends[1 - at]?.id;
-      const channel = node.channel(`doyen.yjs.v1/${one.provider.room}`);
-      const send = channel.send.bind(channel);
-      channel.send = (to, data) => (to === other ? 'sent' : send(to, data));
-      return () => Object.assign(channel, { send });
+      return cluster.intercept(node.id, ({ to }, send) => (to === other ? 'sent' : send()));
     });
     await cluster.sim.runUntil(() => cluster.isSynced);
     await cluster.sim.run(3_000);
@@ -114,21 +111,19 @@ describe('edits', () => {
     const [slow] = cluster.followers;
     if (!slow) throw new Error('too few tabs');
     const leader = leaderOf(cluster);
-    const channel = cluster.sim.node(leader.id).channel(`doyen.yjs.v1/${leader.provider.room}`);
-    const send = channel.send.bind(channel);
     let sentBytes = 0;
-    channel.send = (id, data) => {
-      if (id !== slow.id) return send(id, data);
+    const restore = cluster.intercept(leader.id, ({ to, data }, send) => {
+      if (to !== slow.id) return send();
       sentBytes += data.length;
-      return send(id, data) && 'queued';
-    };
+      return send() && 'queued';
+    });
     write(cluster, leader, 'first');
     await cluster.sim.run(1);
     const before = sentBytes;
     for (let at = 0; at < 50; at += 1) write(cluster, leader, 'x'.repeat(1_000));
     await cluster.sim.run(500);
     expect(sentBytes - before).toBeLessThan(500);
-    channel.send = send;
+    restore();
     await cluster.sim.runUntil(() => slow.doc.getText('text').length > 50_000);
   });
 

@@ -50,6 +50,8 @@ export function runAs<Result>(id: string, code: () => Result): Result {
 export function own(node: DoyenNode): void {
   const { id, leadership } = node;
   for (const target of [node, leadership]) adopt(id, target);
+  const onEvent = node.features.onEvent.bind(node.features);
+  node.features.onEvent = (event) => runAs(id, () => onEvent(event));
   const channel = node.channel.bind(node);
   const adopted = new Set<string>();
   node.channel = (name) => {

@@ -18,10 +18,14 @@ export const REPLICATION_CHANNEL = 'doyen/replicated';
 export const JOB_CHANNEL = 'doyen/job';
 /** The channel that carries a room's presence. */
 export const PRESENCE_CHANNEL = 'doyen/presence';
+/** The channel that carries the documents of all Yjs providers. */
+export const YJS_CHANNEL = 'doyen/yjs';
+
+const RESERVED = [SERVICE_CHANNEL, REPLICATION_CHANNEL, JOB_CHANNEL, PRESENCE_CHANNEL, YJS_CHANNEL];
 
 /** Whether a channel belongs to a feature, even on a node that has not added it. */
 export function isReserved(channel: string): boolean {
-  return [SERVICE_CHANNEL, REPLICATION_CHANNEL, JOB_CHANNEL, PRESENCE_CHANNEL].includes(channel);
+  return RESERVED.includes(channel);
 }
 
 /** Events of a {@link Channel}. */

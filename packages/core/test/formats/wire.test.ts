@@ -17,7 +17,12 @@ import { isPacket } from '../../src/features/service/protocol/remote-session.ts'
 import { clusterOf } from '../../src/features/shared/definition.ts';
 import { SENTINEL } from '../../src/features/shared/sentinel.ts';
 import { parseFenceHeader } from '../../src/fence/http-header.ts';
-import { JOB_CHANNEL, REPLICATION_CHANNEL, SERVICE_CHANNEL } from '../../src/node/channel.ts';
+import {
+  JOB_CHANNEL,
+  REPLICATION_CHANNEL,
+  SERVICE_CHANNEL,
+  YJS_CHANNEL,
+} from '../../src/node/channel.ts';
 import { isHere, isLinkMessage } from '../../src/transport/broadcast/message.ts';
 import { Reassembler } from '../../src/transport/frames.ts';
 import { SharedSecret } from '../../src/transport/proof.ts';
@@ -141,10 +146,11 @@ describe('names and hashes of 0.1', () => {
   });
 
   it('features meet under the same names', () => {
-    expect([SERVICE_CHANNEL, REPLICATION_CHANNEL, JOB_CHANNEL, SENTINEL]).toEqual([
+    expect([SERVICE_CHANNEL, REPLICATION_CHANNEL, JOB_CHANNEL, YJS_CHANNEL, SENTINEL]).toEqual([
       'doyen/rpc',
       'doyen/replicated',
       'doyen/job',
+      'doyen/yjs',
       'doyen-sentinel',
     ]);
     expect([clusterOf('feed', ''), clusterOf('feed', 'a/b')]).toEqual([

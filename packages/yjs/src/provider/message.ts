@@ -1,7 +1,7 @@
 import * as decoding from 'lib0/decoding';
 import * as encoding from 'lib0/encoding';
 
-/** The messages that participants exchange on a room's channel. */
+/** The messages that participants of a room exchange. */
 export type RoomMessage =
   /** Describes the sender's document. A receiver with a different digest may reply with `ask`. */
   | {
@@ -34,7 +34,10 @@ export type RoomMessage =
   | { readonly type: 'presence'; readonly update: Uint8Array }
   /** Asks the receiver to renew its awareness state and send it back. */
   | { readonly type: 'renew' }
-  /** The sender has disconnected or closed the room. */
+  /**
+   * The sender is not connected to the room. As a reply, it carries the session of the message that
+   * it answers.
+   */
   | { readonly type: 'bye' };
 
 /** Encodes a message. `session` is the random ID that the sender picks each time it connects. */
@@ -89,6 +92,33 @@ export function decodeMessage(bytes: Uint8Array): {
   return { session, message };
 }
 
+/** Prefixes an encoded message with the name of its room. */
+export function encodeEnvelope(room: string, bytes: Uint8Array): Uint8Array {
+  const name = new TextEncoder().encode(room);
+  const envelope = new Uint8Array(1 + name.length + bytes.length);
+  envelope[0] = name.length;
+  envelope.set(name, 1);
+  envelope.set(bytes, 1 + name.length);
+  return envelope;
+}
+
+/** Returns `undefined` unless the data starts with the name of a room. */
+export function decodeEnvelope(
+  data: unknown,
+): { readonly room: string; readonly bytes: Uint8Array } | undefined {
+  // `instanceof` fails for bytes from another realm, such as those that tabs exchange in jsdom.
+  if (!ArrayBuffer.isView(data)) return undefined;
+  const envelope = new Uint8Array(data.buffer, data.byteOffset, data.byteLength);
+  const end = 1 + (envelope[0] ?? 0);
+  if (end === 1 || end > envelope.length) return undefined;
+
+  try {
+    return { room: NAME_DECODER.decode(envelope.subarray(1, end)), bytes: envelope.subarray(end) };
+  } catch {
+    return undefined;
+  }
+}
+
 function read(type: RoomMessage['type'], decoder: decoding.Decoder): RoomMessage {
   switch (type) {
     case 'summary': {
@@ -128,6 +158,9 @@ function readFlag(decoder: decoding.Decoder, type: RoomMessage['type']): boolean
 function rest(decoder: decoding.Decoder): Uint8Array {
   return decoding.readTailAsUint8Array(decoder);
 }
+
+/** Keeps a leading byte order mark, without which two names would be the same. */
+const NAME_DECODER = /* @__PURE__ */ new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** The index is the wire value, so never reorder this list. */
 const TYPES: readonly RoomMessage['type'][] = [

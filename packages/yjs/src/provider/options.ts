@@ -34,7 +34,7 @@ export function checkProviderOptions(options: ProviderOptions, caller: string): 
 
 /** Options that show that the caller expects a connection to a server. */
 const SERVER_OPTIONS = ['url', 'user', 'params', 'fallback', 'WebSocket'];
-/** Leaves space for the prefix within a channel name's 128 bytes. */
+/** Every message carries the name, after one byte for its length. */
 const MAX_ROOM_BYTES = 100;
 
 const RULES: Rules<ProviderOptions> = {

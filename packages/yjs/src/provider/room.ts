@@ -1,7 +1,9 @@
-import type { Channel, DoyenNode, Member } from '@doyen/core';
+import type { DoyenNode, Member } from '@doyen/core';
+import { type EngineEvent, MAX_MESSAGE_BYTES } from '@doyen/core/internal';
 import { uint32 } from 'lib0/random';
 import type { ProviderFault } from './fault.ts';
-import { decodeMessage, encodeMessage, type RoomMessage } from './message.ts';
+import { decodeMessage, encodeEnvelope, encodeMessage, type RoomMessage } from './message.ts';
+import { type Route, Router } from './router.ts';
 
 /** A remote member whose provider is connected to the room. */
 export interface Participant {
@@ -13,10 +15,22 @@ export interface Participant {
   changes: number;
   /** Whether an `ask` sent to it is still unanswered. */
   isAsked: boolean;
+  /** Its last summary differed from the local document, and was left to the leader. */
+  isDeferred: boolean;
   /** A message to it was dropped or queued. Updates are withheld until the next summary. */
   isBehind: boolean;
   /** The awareness client to remove when the participant leaves. */
   clientId: number | null;
+  /** How many gaps in its messages were reported since the last tick. */
+  gapCount: number;
+}
+
+/** A remote member that is not a participant. */
+interface Outsider {
+  /** Whether it has answered that it is not in the room. It will ask in turn if that changes. */
+  hasDeclined: boolean;
+  /** The number of ticks for which it has not answered. */
+  silentTicks: number;
 }
 
 export interface RoomListener {
@@ -24,62 +38,71 @@ export interface RoomListener {
   entered(participant: Participant, message: RoomMessage): void;
   received(participant: Participant, message: RoomMessage): void;
   gone(participant: Participant): void;
-  /** A member joined the cluster. It may not have the room open. */
-  joined(memberId: string): void;
+  /** A member has not said whether it has the room open, and should be asked. */
+  unknown(memberId: string): void;
   /** The route to a participant changed, so messages in flight may be lost. */
   rerouted(participant: Participant): void;
   /** Messages from a participant were lost. */
   missed(participant: Participant): void;
   leaderChanged(): void;
+  /** The leader said that it is not in the room. */
+  leaderDeclined(): void;
   /** A participant's `isBehind` flag was set. */
   behind(): void;
   fault(fault: ProviderFault): void;
 }
 
 /** Tracks a room's participants and carries messages between them. */
-export class Room {
+export class Room implements Route {
   readonly participants = new Map<string, Participant>();
   readonly name: string;
   readonly node: DoyenNode;
   /** A random ID that changes each time this node connects. */
   #session = 0;
+  /** By member ID. A member that is in neither map counts as an outsider that was just asked. */
+  readonly #outsiders = new Map<string, Outsider>();
   readonly #listener: RoomListener;
-  readonly #channel: Channel;
-  /** Aborts when the room closes. */
-  #subscription: AbortController | undefined;
-  /** Aborts when this node disconnects; `null` while it is disconnected. */
-  #connection: AbortController | null = null;
+  readonly #router: Router;
 
   constructor(node: DoyenNode, name: string, listener: RoomListener) {
     this.node = node;
     this.name = name;
     this.#listener = listener;
-    this.#channel = node.channel(CHANNEL_PREFIX + name);
-  }
-
-  /** Starts to answer other members. A closed room can be opened again. */
-  open(): void {
-    this.#subscription = new AbortController();
-    const { signal } = this.#subscription;
-    this.#channel.addEventListener('message', (event) => this.#receive(event), { signal });
+    this.#router = Router.of(node);
   }
 
   connect(): void {
     // The new ID reveals the reconnect to members that missed the `bye`.
     this.#session = uint32();
-    this.#connection = new AbortController();
-    this.#listen(this.#connection.signal);
+    this.#outsiders.clear();
+    this.#router.rooms.set(this.name, this);
   }
 
   disconnect(): void {
     this.broadcast({ type: 'bye' });
-    this.#connection?.abort();
-    this.#connection = null;
+    this.#router.rooms.delete(this.name);
     this.participants.clear();
   }
 
-  close(): void {
-    this.#subscription?.abort();
+  /** Call every few seconds. */
+  tick(): void {
+    for (const participant of this.participants.values()) {
+      const hasUnrepairedGap = participant.gapCount > 1;
+      participant.gapCount = 0;
+      if (hasUnrepairedGap) this.#onGap(participant);
+    }
+
+    for (const { id } of this.node.members) {
+      if (id === this.node.id || this.participants.has(id)) continue;
+      const outsider = this.#outsiders.get(id) ?? { hasDeclined: false, silentTicks: 0 };
+      this.#outsiders.set(id, outsider);
+      if (outsider.hasDeclined) continue;
+
+      // The request or its answer may be lost. The member may also be frozen, so back off
+      // exponentially: after 5, 10, 20, … s (Y2d).
+      outsider.silentTicks += 1;
+      if (Number.isInteger(Math.log2(outsider.silentTicks))) this.#listener.unknown(id);
+    }
   }
 
   /** Sends to every other cluster member, whether or not it is a known participant. */
@@ -94,20 +117,20 @@ export class Room {
   }
 
   send(memberId: string, message: RoomMessage): void {
-    if (memberId !== this.node.id) this.#post(memberId, encodeMessage(message, this.#session));
+    if (memberId !== this.node.id) this.#post(memberId, this.#encode(message));
   }
 
   /** Sends to all participants, except that an `update` skips those that are behind. */
   broadcast(message: RoomMessage): void {
     if (this.participants.size === 0) return;
-    const bytes = encodeMessage(message, this.#session);
+    const bytes = this.#encode(message);
     for (const { id, isBehind } of this.participants.values()) {
       if (!isBehind || message.type !== 'update') this.#post(id, bytes);
     }
   }
 
   get isConnected(): boolean {
-    return this.#connection !== null;
+    return this.#router.rooms.get(this.name) === this;
   }
 
   get isLeader(): boolean {
@@ -126,38 +149,41 @@ export class Room {
     return Boolean(this.node.leadership.current) && !this.isLeader && !this.leader;
   }
 
-  #listen(signal: AbortSignal): void {
-    const { node } = this;
-    const channel = this.#channel;
-    const options = { signal };
-    const listener = this.#listener;
-    const known = (act: (participant: Participant) => void) => (event: { readonly from: Member }) =>
-      this.#with(event.from, act);
-
-    channel.addEventListener(
-      'gap',
-      known((from) => listener.missed(from)),
-      options,
-    );
-    channel.addEventListener(
-      'dropped',
-      known((from) => listener.missed(from)),
-      options,
-    );
-
-    for (const type of ['memberalive', 'linkchange'] as const) {
-      node.addEventListener(
-        type,
-        ({ member }) => this.#with(member, (from) => listener.rerouted(from)),
-        options,
-      );
-    }
-    node.addEventListener('memberjoin', ({ member }) => listener.joined(member.id), options);
-    node.addEventListener('memberleave', ({ member }) => this.#remove(member), options);
-    node.leadership.addEventListener('change', () => listener.leaderChanged(), options);
+  /** Whether the leader has answered that it is not in the room. */
+  get hasLeaderDeclined(): boolean {
+    const { current } = this.node.leadership;
+    return Boolean(current && this.#outsiders.get(current.id)?.hasDeclined);
   }
 
-  #receive({ from, data }: { readonly from: Member; readonly data: Uint8Array }): void {
+  onEvent(event: EngineEvent): void {
+    switch (event.type) {
+      case 'gap':
+        this.#afterLoss(event.from, (participant) => this.#onGap(participant));
+        return;
+      case 'memberalive':
+      case 'linkchange':
+        this.#afterLoss(event.member, (participant) => this.#listener.rerouted(participant));
+        return;
+      case 'memberjoin':
+        this.#listener.unknown(event.member.id);
+        return;
+      case 'memberleave':
+        this.#outsiders.delete(event.member.id);
+        this.#remove(event.member);
+        return;
+      case 'change':
+        this.#listener.leaderChanged();
+        return;
+    }
+  }
+
+  declined({ id }: Member): void {
+    if (this.participants.has(id)) return;
+    this.#outsiders.set(id, { hasDeclined: true, silentTicks: 0 });
+    if (id === this.node.leadership.current?.id) this.#listener.leaderDeclined();
+  }
+
+  receive(from: Member, data: Uint8Array): void {
     let decoded: ReturnType<typeof decodeMessage>;
     try {
       decoded = decodeMessage(data);
@@ -168,32 +194,50 @@ export class Room {
     }
 
     const { session, message } = decoded;
-    if (!this.#connection) {
-      this.#decline(from.id, message);
-      return;
-    }
-
     let participant = this.participants.get(from.id);
     const isKnown = participant?.instance === from.instance && participant.session === session;
     if (participant && (!isKnown || message.type === 'bye')) this.#remove(participant);
-    if (message.type === 'bye') return;
+    // A listener that learned of the removal may have disconnected.
+    if (!this.isConnected) return;
+
+    if (message.type === 'bye') {
+      // Only a reply to this session counts. If two members reopen the room together, each receives
+      // the other's earlier `bye`, and neither would repeat a request that is lost. The leader is
+      // asked without waiting for a tick, because the participants rely on it until it declines.
+      if (session === this.#session) this.declined(from);
+      else if (from.id === this.node.leadership.current?.id) this.#listener.unknown(from.id);
+      return;
+    }
 
     if (!participant || !isKnown) {
       participant = newParticipant(from, session);
       this.participants.set(from.id, participant);
+      this.#outsiders.delete(from.id);
       this.#listener.entered(participant, message);
     }
-    this.#listener.received(participant, message);
+    if (this.isConnected) this.#listener.received(participant, message);
   }
 
-  /** Replies `bye` while disconnected. The sender missed the first one, or is running discovery. */
-  #decline(memberId: string, { type }: RoomMessage): void {
-    if (type !== 'bye') this.send(memberId, { type: 'bye' });
-  }
-
-  #with(member: Member, act: (participant: Participant) => void): void {
+  /** Handles a sign that messages from a member may have been lost. */
+  #afterLoss(member: Member, repair: (participant: Participant) => void): void {
+    // It may have opened the room meanwhile, and backed off for a long time. The next tick asks it.
+    this.#outsiders.delete(member.id);
     const participant = this.participants.get(member.id);
-    if (participant?.instance === member.instance) act(participant);
+    if (participant?.instance === member.instance) repair(participant);
+  }
+
+  /**
+   * Repairs the first gap immediately, and leaves further ones to the next tick. A gap does not say
+   * whose message was lost, so every room repairs. On a lossy link, those messages would otherwise
+   * cause more gaps than they repair.
+   */
+  #onGap(participant: Participant): void {
+    participant.gapCount += 1;
+    if (participant.gapCount === 1) this.#listener.missed(participant);
+  }
+
+  #encode(message: RoomMessage): Uint8Array {
+    return encodeEnvelope(this.name, encodeMessage(message, this.#session));
   }
 
   #remove({ id, instance }: { readonly id: string; readonly instance: string }): void {
@@ -208,7 +252,7 @@ export class Room {
       this.#tooLarge(memberId, bytes.length);
       return;
     }
-    if (this.#channel.send(memberId, bytes) === 'sent') return;
+    if (this.#router.send(memberId, bytes) === 'sent') return;
     const participant = this.participants.get(memberId);
     if (!participant || participant.isBehind) return;
     participant.isBehind = true;
@@ -228,12 +272,9 @@ function newParticipant({ id, instance }: Member, session: number): Participant 
     session,
     changes: 0,
     isAsked: false,
+    isDeferred: false,
     isBehind: false,
     clientId: null,
+    gapCount: 0,
   };
 }
-
-/** Includes the protocol version, so incompatible members never see each other's messages. */
-const CHANNEL_PREFIX = 'doyen.yjs.v1/';
-/** Largest message that a channel carries. */
-const MAX_MESSAGE_BYTES = 16 * 1024 * 1024;
