@@ -61,14 +61,6 @@ describe('options', () => {
     doyenProvider(new Y.Doc(), options).destroy();
   });
 
-  test('Y8: rejects a node that has left', async () => {
-    const { node } = await lone();
-    await node.leave();
-    expect(() => doyenProvider(new Y.Doc(), { node, room: 'r' })).toThrow(
-      expect.objectContaining({ code: 'left' }),
-    );
-  });
-
   test('Y8: a room cannot be opened again on a node while its provider is connected', async () => {
     const { node } = await lone();
     const first = doyenProvider(new Y.Doc(), { node, room: 'r' });
@@ -80,6 +72,58 @@ describe('options', () => {
       second.destroy();
       other.destroy();
     });
+  });
+});
+
+describe('a node that has left', () => {
+  async function start() {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+    onTestFinished(() => warn.mockRestore());
+    const { node } = await lone();
+    const earlier = doyenProvider(new Y.Doc(), { node, room: 'r' });
+    await node.leave();
+
+    async function warnings(): Promise<unknown[]> {
+      await new Promise((resolve) => setTimeout(resolve, 10));
+      return warn.mock.calls.map((values) => values.at(-1));
+    }
+    return { options: { node, room: 'r' }, earlier, warnings };
+  }
+
+  test.each([true, false])(
+    'Y8e: a provider that is kept warns once, and never syncs (connect: %s)',
+    async (connect) => {
+      const { options, warnings } = await start();
+      const provider = doyenProvider(new Y.Doc(), { ...options, connect });
+      expect([provider.status, provider.shouldConnect]).toEqual(['disconnected', false]);
+      await expect(provider.whenSynced()).rejects.toMatchObject({ code: 'left' });
+      expect(await warnings()).toEqual([
+        expect.stringMatching(/^\[doyen\] doyenProvider\(\): .*"r".* has left/),
+      ]);
+      // Its awareness would otherwise keep an interval running.
+      expect(provider.awareness.getLocalState()).toBeNull();
+    },
+  );
+
+  test('Y8e: connect() warns, although the node’s leaving does not', async () => {
+    const { earlier, warnings } = await start();
+    expect(await warnings()).toEqual([]);
+    earlier.connect();
+    earlier.connect();
+    await expect(earlier.whenSynced()).rejects.toMatchObject({ code: 'left' });
+    expect(await warnings()).toEqual([expect.stringMatching(/^\[doyen\] connect\(\): /)]);
+  });
+
+  test('Y8e: a provider that is cleaned up immediately does not warn', async () => {
+    const { options, earlier, warnings } = await start();
+    doyenProvider(new Y.Doc(), options).destroy();
+    doyenProvider(new Y.Doc(), options).doc.destroy();
+    const disconnected = doyenProvider(new Y.Doc(), options);
+    disconnected.disconnect();
+    await expect(disconnected.whenSynced()).rejects.toMatchObject({ code: 'left' });
+    earlier.connect();
+    earlier.disconnect();
+    expect(await warnings()).toEqual([]);
   });
 });
 
