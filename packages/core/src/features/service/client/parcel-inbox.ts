@@ -10,12 +10,20 @@ import type { Session } from '../protocol/session.ts';
 export class Parcels {
   readonly values = new Map<number, unknown>();
   lastId = 0;
+  /**
+   * Whether a missing parcel is worth another attempt, because the call can be retried and this
+   * page has missed messages since it was sent. Otherwise, the parcel probably could not be
+   * deserialized, and retrying would never end.
+   */
+  shouldRetry = false;
 }
 
 export interface InboxOwner {
   /** Returns `undefined` unless this node is waiting for the attempt. */
   parcelsOf(attempt: Attempt): Parcels | undefined;
   onMessage(session: Session, message: Message): void;
+  /** Closes the session, which has its calls retried in a new one. */
+  reset(session: Session): void;
 }
 
 /** A session's messages, starting with a reply whose parcel has not arrived. */
@@ -111,18 +119,28 @@ export class ParcelInbox {
   #watch(session: Session, waitedMs: number): void {
     const hold = this.#holds.get(session) as Hold;
     hold.cancelTimer = this.#clock.timer(() => {
-      this.#watch(session, waitedMs + CHECK_MS);
-      this.#drain(session, waitedMs + CHECK_MS >= MAX_PARCEL_WAIT_MS);
+      const totalMs = waitedMs + CHECK_MS;
+      this.#watch(session, totalMs);
+
+      // A retry in the same session could not be told from the attempt that is still running.
+      const [first] = hold.messages;
+      const shouldRetry = first && isReply(first) && this.#owner.parcelsOf(first)?.shouldRetry;
+      if (shouldRetry && totalMs >= RETRY_AFTER_MS) this.#owner.reset(session);
+      else this.#drain(session, totalMs >= MAX_PARCEL_WAIT_MS);
     }, CHECK_MS);
   }
 
   #isAwaitingParcel(message: Message): boolean {
     if (!this.#isOpen || (message.type !== 'result' && message.type !== 'items')) return false;
     const payloads = message.type === 'items' ? message.payload : [message.payload];
-    const ticket = payloads?.findLast(isTicket);
-    // A worker's parcels arrive in order, so one that was skipped is lost.
-    return Boolean(
-      ticket && (this.#owner.parcelsOf(message)?.lastId ?? Infinity) < ticket.parcelId,
+    const tickets = payloads?.filter(isTicket) ?? [];
+    const parcels = tickets.length > 0 && this.#owner.parcelsOf(message);
+    if (!parcels) return false;
+
+    // A worker's parcels arrive in order, so one that was skipped is lost. Delivering its ticket
+    // would fail the call, so it stays held if the call is to be retried instead (H12a).
+    return tickets.some(({ parcelId }) =>
+      parcels.shouldRetry ? !parcels.values.has(parcelId) : parcelId > parcels.lastId,
     );
   }
 
@@ -152,4 +170,5 @@ export class ParcelInbox {
 }
 
 const CHECK_MS = 250;
+const RETRY_AFTER_MS = 1000;
 const MAX_PARCEL_WAIT_MS = 5000;

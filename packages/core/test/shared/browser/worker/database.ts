@@ -168,6 +168,12 @@ export default expose(async (context: SharedContext<number>) => {
     async *pages(sizes: number[]) {
       for (const size of sizes) yield rowsOf(size);
     },
+    async *slowPages(size: number) {
+      for (let count = size; ; count += 1) {
+        yield rowsOf(count);
+        await new Promise((resolve) => setTimeout(resolve, 1000));
+      }
+    },
     overflowAfter: (size: number) =>
       eventStream<unknown[]>((emit, fail) => {
         emit(rowsOf(size));

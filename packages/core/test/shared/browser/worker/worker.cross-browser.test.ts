@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { TestBrowser, TestTab } from '../../../../../../test-support/browsers/browser.ts';
@@ -220,8 +221,9 @@ describe.runIf(process.platform === 'linux').each([
         ...[{ id: 9999 }, 10_000, 'small', 3000, 1, 4000, 2, 3000, 1, 4000, 2],
         { name: 'TypeError', message: expect.stringContaining('callback') },
       ]);
+      const largest = await leader.evaluate(() => page.traffic.largestFromWorker);
+      if (tab === caller) expect(largest).toBeLessThan(4000);
     }
-    expect(await leader.evaluate(() => page.traffic.largestFromWorker)).toBeLessThan(4000);
   });
 
   it('reports a script that is missing, throws or is forbidden, while other names work', async () => {
@@ -373,6 +375,7 @@ describe.runIf(process.platform === 'linux').each([
   });
 
   it('H12: a stream that resumes in the same worker ignores its earlier parcels', async () => {
+    await open('resumed');
     const tab = await open('resumed');
     const lengths = await tab.evaluate(async () => {
       let earlier: object | undefined;
@@ -386,6 +389,30 @@ describe.runIf(process.platform === 'linux').each([
     });
     expect(lengths).toEqual([3000, 3001, 3002]);
   });
+
+  if (name === 'Chromium') {
+    it.each(['leader', 'follower'])(
+      'H12a: a stream of large items continues after a breakpoint in the %s',
+      async (role) => {
+        const leader = await open(`paused-${role}`);
+        const tab = (role === 'leader' ? leader : await open(`paused-${role}`)) as Tab;
+        await tab.evaluate(async () => {
+          const stream = page.db.api.slowPages(3000, { resume: (rows) => rows.length + 1 });
+          Object.assign(page, { reading: page.read(stream, 3) });
+          await page.db.api.echo(0);
+        });
+
+        const resume = await tab.stopAtBreakpoint();
+        await sleep(2500);
+        await resume();
+        const outcome = await tab.evaluate(async () => {
+          const { items, error } = await Object(page).reading;
+          return { error, lengths: items.map((rows: unknown[]) => rows.length) };
+        });
+        expect(outcome).toEqual({ lengths: [3000, 3001, 3002] });
+      },
+    );
+  }
 
   it('H12: a lost parcel fails only its own call', async () => {
     const leader = await open('lost');
