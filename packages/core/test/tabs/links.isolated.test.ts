@@ -199,7 +199,8 @@ describe('links between tabs', () => {
       }
 
       const actor = start('a', { BroadcastChannel: Blocked }, false);
-      await elapse(200);
+      // Its timers keep running here, so let it repeat its announcement before anybody listens.
+      await elapse(2_000);
       expect(pending(actor)).toEqual([0]);
       return { ...actor, resume: resumed.resolve };
     }
@@ -309,6 +310,17 @@ describe('links between tabs', () => {
       const resumedAt = performance.now() + 4_000;
       vi.spyOn(performance, 'now').mockReturnValue(resumedAt);
       await elapse(300);
+      expect(linkCounts(one, two)).toEqual([1, 1]);
+    });
+
+    it('B1h: without locks, a newcomer meets a page whose pause is too short to notice', async () => {
+      const one = startPrinter('a', { locks: null });
+      await elapse(5_000);
+      one.page.isPrinting = true;
+      const two = start('b', { locks: null });
+      await elapse(1_400);
+      one.page.isPrinting = false;
+      await elapse(1_000);
       expect(linkCounts(one, two)).toEqual([1, 1]);
     });
 

@@ -201,6 +201,20 @@ describe('members', () => {
     expect([three, four].map((tab) => membersOf(tab).length)).toEqual([4, 4]);
   });
 
+  it('B7c: a tab that resumes meets a follower that is in a short pause just then', async () => {
+    const { harness, open, resumeAfter, three } = await openTabs();
+    three.page.print();
+    const four = await open('four');
+    four.page.print();
+    await resumeAfter(4_000, three);
+
+    three.page.print();
+    four.page.resume(() => undefined);
+    await resumeAfter(300, three);
+    await harness.run(2_000);
+    expect([three, four].map((tab) => membersOf(tab).length)).toEqual([4, 4]);
+  });
+
   it('B7c: a tab that opens beside a frozen one does not keep greeting it', async () => {
     const { harness, open, two, three } = await openTabs();
     for (const { node } of [two, three]) await node.leave();

@@ -194,6 +194,9 @@ export class Links implements LinkOwner {
       this.handler.fault('no-web-locks', message.trim());
     }
     this.#settle();
+
+    // A page that missed the announcement would not ask for it if its pause was too short to notice.
+    if (!this.#isClosed) this.#timer = setTimeout(() => this.announce(), REPEAT_MS);
   }
 
   /**
@@ -264,3 +267,5 @@ const LEAVE_FIRST = 'Call leave() before a thread exits.';
 
 /** Even hidden tabs reply within milliseconds. The rest is margin for busy ones. */
 const ANSWER_MS = 200;
+/** A pause this long makes a heartbeat's timer late enough to be noticed (B1h). */
+const REPEAT_MS = 1500;
