@@ -1,4 +1,5 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import type { SimPage } from '../../core/src/testing/simulator/sim-browser.ts';
 import { decodeEnvelope, decodeMessage } from '../src/provider/message.ts';
 import { ProviderCluster, type Tab } from './provider-cluster.ts';
 import { runAs } from './virtual-platform.ts';
@@ -206,6 +207,25 @@ describe.each(['mesh', 'tabs'] as const)('documents that come and go (%s)', (eng
     expect(complaints).toEqual([]);
     expect(warn).not.toHaveBeenCalled();
   });
+});
+
+describe('a follower that prints', () => {
+  test.each([2_500, 5_500, 30_000])(
+    'Y4c: for %i ms, right after opening a document, is not synced without its text',
+    async (ms) => {
+      const { sim, leader, one, open } = await start('tabs');
+      open(leader, 'a');
+      await sim.run(3_000);
+
+      const { doc, provider } = open(one, 'a');
+      sim.pause(one);
+      (sim.node(one).engine.platform as SimPage).print();
+      await sim.run(ms);
+      sim.resume(one);
+      await sim.runUntil(() => provider.synced, { withinMs: 2_000 });
+      expect(doc.getText('text').toString()).toBe('xx');
+    },
+  );
 });
 
 describe('gaps', () => {
