@@ -1,0 +1,46 @@
+import { defaultKeymap } from '@codemirror/commands';
+import { EditorView, keymap } from '@codemirror/view';
+import { combine, join } from '@doyen/core';
+import { broadcastChannel } from '@doyen/core/transport';
+import { secretFromUrl } from '@doyen/room';
+import { webrtc } from '@doyen/webrtc';
+import { doyenProvider } from '@doyen/yjs';
+import { toHexString } from 'lib0/buffer';
+import { digest } from 'lib0/hash/sha256'; // crypto.subtle is missing on plain HTTP
+import { yCollab, yUndoManagerKeymap } from 'y-codemirror.next';
+import { IndexeddbPersistence } from 'y-indexeddb';
+import * as Y from 'yjs';
+import { autosave } from './autosave.ts';
+import { showPeople } from './people.ts';
+
+// Everyone who opens this link joins one cluster, and elects a coordinator.
+const secret = secretFromUrl();
+const signaling = `${location.origin.replace('http', 'ws')}/v1`;
+const transport = combine(broadcastChannel(), webrtc({ signaling, secret }));
+const node = await join({ cluster: 'pad', transport });
+
+// Text and cursors travel between the browsers. IndexedDB keeps unsaved text for the next visit.
+const id = toHexString(digest(new TextEncoder().encode(`pad/${secret}`)));
+const doc = new Y.Doc();
+const provider = doyenProvider(doc, { node, room: 'text' });
+new IndexeddbPersistence(id, doc);
+
+const text = doc.getText('text');
+new EditorView({
+  parent: document.getElementById('editor') as HTMLElement,
+  doc: text.toString(),
+  extensions: [
+    yCollab(text, provider.awareness),
+    keymap.of([...yUndoManagerKeymap, ...defaultKeymap]),
+    EditorView.lineWrapping,
+    EditorView.contentAttributes.of({ 'aria-label': 'Document' }),
+  ],
+});
+
+showPeople(node, provider);
+
+const status = document.getElementById('status') as HTMLElement;
+autosave(doc, node, `/documents/${id}`, (isSaved) => {
+  status.textContent = isSaved ? 'Saved' : 'Not saved yet';
+  status.classList.toggle('saved', isSaved);
+});

@@ -1,0 +1,124 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { launchHeadless } from '../../../test-support/browsers/chromium-fixture.ts';
+import { buildPages } from '../../common/serve.mjs';
+import { PATIENTLY } from '../../common/tabs.ts';
+import { Person } from './person.ts';
+import { Server } from './server.ts';
+
+const SAVED = { status: 'Saved' };
+const UNSAVED = { status: 'Not saved yet' };
+
+const browser = await launchHeadless();
+let server: Server;
+
+beforeAll(() => buildPages('yjs-editor'));
+afterAll(() => browser.close());
+beforeEach(async () => {
+  server = await Server.start();
+  return () => server.close();
+});
+
+/** Opens a new document for Ada, who coordinates, and then for Bob. */
+async function meet() {
+  const ada = await Person.open(browser, server.origin, 'Ada');
+  await ada.sees({ ...SAVED, people: ['Ada · coordinator'] });
+  const bob = await Person.open(browser, ada.link, 'Bob');
+  for (const person of [ada, bob]) {
+    await person.sees({ ...SAVED, text: 'Untitled\n', people: ['Ada · coordinator', 'Bob'] });
+  }
+  return { ada, bob };
+}
+
+const untilStored = (text: string) => expect.poll(() => server.texts, PATIENTLY).toEqual([text]);
+
+test('the coordinator saves for everyone, and its successor after a crash', async () => {
+  const { ada, bob } = await meet();
+  await bob.type('Hello');
+  await ada.sees({ ...SAVED, text: 'Untitled\nHello', cursors: ['Bob'] });
+  await bob.sees(SAVED);
+  expect([server.texts, bob.requestTimes.length]).toEqual([['Untitled\nHello'], 1]);
+
+  await ada.crash();
+  await bob.type('!');
+  await bob.sees({ ...SAVED, people: ['Bob · coordinator'] });
+  expect(server.texts).toEqual(['Untitled\nHello!']);
+});
+
+test('the last person’s text is saved as they close, and a later visitor gets it', async () => {
+  const { ada, bob } = await meet();
+  // This leaves only the request that a closing page sends.
+  await ada.page.addScriptTag({
+    content: `const send = fetch;
+      fetch = (url, init) => (init.keepalive ? send(url, init) : new Promise(() => {}));`,
+  });
+  await ada.type('Bye');
+  await bob.sees({ ...UNSAVED, text: 'Untitled\nBye' });
+  await bob.page.goto('about:blank');
+  await untilStored('Untitled\nBye');
+
+  await ada.sees({ people: ['Ada · coordinator'] });
+  await ada.type('!');
+  await ada.page.close({ runBeforeUnload: true });
+  await untilStored('Untitled\nBye!');
+  expect([bob.warningCount, ada.warningCount]).toEqual([0, 1]);
+
+  const eve = await Person.open(browser, ada.link, 'Eve');
+  await eve.sees({ ...SAVED, text: 'Untitled\nBye!' });
+  await eve.press('ControlOrMeta+z');
+  await eve.sees({ text: 'Untitled\nBye!' });
+});
+
+test('a guest whom nobody can reach saves alone, and overwrites nothing', async () => {
+  const ada = await Person.open(browser, server.origin, 'Ada');
+  await ada.sees(SAVED);
+  const eve = await Person.open(browser, ada.link, 'Eve', { isReachable: false });
+  await eve.sees(SAVED);
+
+  await ada.type('a');
+  await untilStored('Untitled\na');
+  await eve.press('ControlOrMeta+Home');
+  await eve.page.keyboard.type('e');
+  await ada.sees({ ...SAVED, text: 'eUntitled\na', people: ['Ada · coordinator'] });
+  await eve.sees({ ...SAVED, text: 'eUntitled\na', people: ['Eve · coordinator'] });
+});
+
+test('Backspace alone is not saved until the server is back', async () => {
+  const { ada, bob } = await meet();
+  await server.kill();
+  const earlierCount = ada.requestTimes.length;
+  await bob.press('ControlOrMeta+End');
+  await bob.press('Backspace');
+  await ada.sees({ text: 'Untitled' });
+
+  await sleep(5000);
+  for (const person of [ada, bob]) expect(await person.view()).toMatchObject(UNSAVED);
+  const times = ada.requestTimes.slice(earlierCount);
+  expect(times.length).toBeGreaterThan(0);
+  expect(times.length).toBeLessThanOrEqual((Date.now() - Number(times[0])) / 1000);
+
+  await server.resume();
+  for (const person of [ada, bob]) await person.sees(SAVED);
+  expect(server.texts).toEqual(['Untitled']);
+});
+
+test('a login page is not a receipt', async () => {
+  const ada = await Person.open(browser, server.origin, 'Ada');
+  await ada.sees(SAVED);
+  await ada.page.route('**/documents/*', (route) =>
+    route.fulfill({ contentType: 'text/html', body: '<h1>Log in</h1>' }),
+  );
+  const failure = ada.page.waitForEvent('console', (line) => line.text().includes('200 text/html'));
+  await ada.type('a');
+  await failure;
+  expect(await ada.view()).toMatchObject(UNSAVED);
+});
+
+test('a coordinator whose request hangs is replaced, without repeating it', async () => {
+  const { ada, bob } = await meet();
+  const hang = vi.fn();
+  await ada.page.route('**/documents/*', hang);
+  await bob.type('a');
+  await ada.sees({ ...SAVED, text: 'Untitled\na', people: ['Ada', 'Bob · coordinator'] });
+  expect(hang).toHaveBeenCalledOnce();
+});
