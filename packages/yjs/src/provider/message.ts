@@ -113,7 +113,9 @@ export function decodeEnvelope(
   if (end === 1 || end > envelope.length) return undefined;
 
   try {
-    return { room: NAME_DECODER.decode(envelope.subarray(1, end)), bytes: envelope.subarray(end) };
+    // A leading byte order mark is kept, or two names would be the same.
+    nameDecoder ??= new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+    return { room: nameDecoder.decode(envelope.subarray(1, end)), bytes: envelope.subarray(end) };
   } catch {
     return undefined;
   }
@@ -159,8 +161,8 @@ function rest(decoder: decoding.Decoder): Uint8Array {
   return decoding.readTailAsUint8Array(decoder);
 }
 
-/** Keeps a leading byte order mark, without which two names would be the same. */
-const NAME_DECODER = /* @__PURE__ */ new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+/** Created on first use, because jsdom has no `TextDecoder`, and importing must not throw there. */
+let nameDecoder: TextDecoder | undefined;
 
 /** The index is the wire value, so never reorder this list. */
 const TYPES: readonly RoomMessage['type'][] = [
