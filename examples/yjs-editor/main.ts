@@ -37,10 +37,10 @@ new EditorView({
   ],
 });
 
-showPeople(node, provider);
-
 const status = document.getElementById('status') as HTMLElement;
 autosave(doc, node, `/documents/${id}`, (isSaved) => {
   status.textContent = isSaved ? 'Saved' : 'Not saved yet';
   status.classList.toggle('saved', isSaved);
 });
+
+showPeople(node, provider); // last, because it throws where localStorage is blocked

@@ -39,6 +39,6 @@ export function showPeople(node: DoyenNode, { awareness }: DoyenProvider) {
 }
 
 function colorOf(name: string, opacity = 1) {
-  const hue = [...name].reduce((hash, letter) => ((hash + letter.charCodeAt(0)) * 137) % 359, 0);
+  const hue = [...name].reduce((hash, letter) => ((hash + letter.charCodeAt(0)) * 31) % 359, 0);
   return `oklch(52% 0.14 ${hue} / ${opacity})`;
 }

@@ -25,6 +25,7 @@ function merge(doc, body) {
   if (!(update instanceof Uint8Array && stateVector instanceof Uint8Array)) throw new TypeError();
 
   Y.applyUpdate(doc, update);
+  Y.applyUpdate(new Y.Doc(), Y.encodeStateAsUpdate(doc)); // never store what cannot be loaded
   return encodeAny({
     update: Y.encodeStateAsUpdate(doc, stateVector),
     receipt: Y.encodeSnapshot(Y.snapshot(doc)),
@@ -32,10 +33,11 @@ function merge(doc, body) {
 }
 
 const app = express();
+const readBody = express.raw({ limit: '4mb', inflate: false });
 app.use(express.static('dist'));
 
 // Anyone can create a document, and its link grants access. Check your login here.
-app.post(/^\/documents\/([0-9a-f]{64})$/, express.raw({ limit: '16mb' }), (request, response) => {
+app.post(/^\/documents\/([0-9a-f]{64})$/, readBody, (request, response) => {
   const file = `documents/${request.params[0]}`;
 
   // With an await between load() and store(), two saves could overwrite each other.

@@ -47,6 +47,8 @@ test('a bad request gets a 4xx, and changes nothing', async () => {
     ...prefixesOf(update).map((part) => encodeAny({ update: part, stateVector })),
     ...prefixesOf(stateVector).map((part) => encodeAny({ update, stateVector: part })),
     ...[null, 7, 'text', [], {}, { update }, { update: [0, 0], stateVector }].map(encodeAny),
+    // Yjs applies this struct of length zero, but cannot load the result.
+    encodeAny({ update: Uint8Array.of(1, 1, 5, 0, 0, 0, 0), stateVector }),
     new TextEncoder().encode('{"update":"text"}'),
   ];
   for (const id of [ID, 'b'.repeat(64)]) {
@@ -54,7 +56,7 @@ test('a bad request gets a 4xx, and changes nothing', async () => {
   }
 
   expect(await post(body, { type: 'text/plain' })).toBe(400);
-  expect(await post(new Uint8Array(17 * 1024 * 1024))).toBe(413);
+  expect(await post(new Uint8Array(5 * 1024 * 1024))).toBe(413);
   for (const id of [`..%2F${ID}`, `${ID}%2F..%2Fx`, `${ID}.new`, `${ID}%0A`, 'a']) {
     expect(await post(body, { id }), id).toBe(404);
   }

@@ -102,14 +102,26 @@ test('Backspace alone is not saved until the server is back', async () => {
   expect(server.texts).toEqual(['Untitled']);
 });
 
-test('a login page is not a receipt', async () => {
+test('a page whose storage is blocked still saves, and takes no login page for a receipt', async () => {
   const ada = await Person.open(browser, server.origin, 'Ada');
   await ada.sees(SAVED);
+  await ada.page.addInitScript(() => {
+    const deny = () => {
+      throw new DOMException('Access is denied.', 'SecurityError');
+    };
+    IDBFactory.prototype.open = deny;
+    Object.defineProperty(globalThis, 'localStorage', { get: deny });
+  });
+  await ada.page.reload();
+  await ada.sees({ ...SAVED, text: 'Untitled\n' });
+  await ada.type('a');
+  await untilStored('Untitled\na');
+
   await ada.page.route('**/documents/*', (route) =>
     route.fulfill({ contentType: 'text/html', body: '<h1>Log in</h1>' }),
   );
   const failure = ada.page.waitForEvent('console', (line) => line.text().includes('200 text/html'));
-  await ada.type('a');
+  await ada.type('b');
   await failure;
   expect(await ada.view()).toMatchObject(UNSAVED);
 });
