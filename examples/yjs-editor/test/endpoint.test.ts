@@ -1,13 +1,17 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { encodeAny } from 'lib0/buffer';
-import { afterAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import * as Y from 'yjs';
 import { Server } from './server.ts';
 
 const ID = 'a'.repeat(64);
-const server = await Server.start();
-afterAll(() => server.close());
+let server: Server;
+
+beforeAll(async () => {
+  server = await Server.start();
+  return () => server.close();
+});
 
 async function post(body: Uint8Array, { id = ID, type = 'application/octet-stream' } = {}) {
   const init = { method: 'POST', headers: { 'content-type': type }, body: new Uint8Array(body) };
