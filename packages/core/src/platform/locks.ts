@@ -24,6 +24,13 @@ export class LockNames {
   }
 }
 
+export interface LockListener {
+  /** The lock is held until the returned promise settles. */
+  onGranted(): Promise<void>;
+  /** The request was refused or aborted, the lock was stolen, or `onGranted()` failed. */
+  onRejected?(error: Error): void;
+}
+
 /**
  * Like `locks.request()`, but repeats a request whose grant was lost (B7f).
  *
@@ -34,20 +41,22 @@ export function requestLock(
   locks: Locks,
   name: string,
   options: LockOptions,
-  onGranted: () => Promise<void>,
+  listener: LockListener,
   attemptsLeft = MAX_REQUEST_ATTEMPTS,
-): Promise<void> {
+): void {
   let isGranted = false;
   const request = locks.request(name, options, () => {
     isGranted = true;
-    return onGranted();
+    return listener.onGranted();
   });
 
-  return request.catch((error: unknown) => {
+  // Returning a derived promise would report a steal one microtask later. In WebKit, a tab would
+  // then start to lead before it learns that it has lost its place in line.
+  request.catch((error: Error) => {
     const isLost = !isGranted && Object(error).name === 'Error';
     // The reason for a steal may no longer hold, and repeating it would depose a healthy leader.
-    if (!isLost || options.steal || attemptsLeft === 1) throw error;
-    return requestLock(locks, name, options, onGranted, attemptsLeft - 1);
+    if (!isLost || options.steal || attemptsLeft === 1) listener.onRejected?.(error);
+    else requestLock(locks, name, options, listener, attemptsLeft - 1);
   });
 }
 
@@ -75,12 +84,13 @@ export async function hold(
 
   const { promise: released, resolve: release } = withResolvers<void>();
   let isHeld = false;
-  const holding = requestLock(locks, name, { signal: patience.signal }, () => {
+  const onGranted = (): Promise<void> => {
     isHeld = true;
     grant(release);
     return released;
-  });
-  holding.catch((error: unknown) => (isHeld ? lost() : refuse(error)));
+  };
+  const onRejected = (error: Error): void => (isHeld ? lost() : refuse(error));
+  requestLock(locks, name, { signal: patience.signal }, { onGranted, onRejected });
 
   try {
     return await granted;
@@ -104,7 +114,7 @@ export function whenFree(locks: Locks, name: string, signal: AbortSignal, free: 
 
   // Aborting rejects the request. The browser refuses one only if it refuses this page's own lock
   // too, which is reported.
-  requestLock(locks, name, { mode: 'shared', signal }, onGranted).catch(() => undefined);
+  requestLock(locks, name, { mode: 'shared', signal }, { onGranted });
 }
 
 /** These locks are uncontended, so they are normally granted within milliseconds. */
