@@ -11,6 +11,8 @@ describe('links to a page in print()', () => {
   beforeEach(() => {
     browser = new VirtualLocks();
     cluster += 1;
+    // Newer versions of Node have locks of their own, with which discovery would count nodes (B1g).
+    vi.stubGlobal('navigator', undefined);
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
   });
 
