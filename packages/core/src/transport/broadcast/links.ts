@@ -195,7 +195,8 @@ export class Links implements LinkOwner {
     }
     this.#settle();
 
-    // A page that missed the announcement would not ask for it if its pause was too short to notice.
+    // Announce this node once more. A page that was printing has missed the first announcement. If
+    // its pause was too short to notice, it does not announce itself, and the two would never meet.
     if (!this.#isClosed) this.#timer = setTimeout(() => this.announce(), REPEAT_MS);
   }
 

@@ -7,8 +7,9 @@ import type { PayloadMessage, StreamMessage } from './message.ts';
  *
  * BroadcastChannel keeps the order, but Chromium discards the messages to a page that is in
  * `print()` or at a breakpoint. As in TCP, each payload has an offset and is kept until it is
- * acknowledged. A receiver that finds a hole asks for everything after it (go-back-N, B1i). No timer
- * is needed, because a node pings every member after a pause, and the replies reveal the hole.
+ * acknowledged. A receiver that finds a gap in the offsets asks the sender to resend everything
+ * from there (go-back-N, B1i). No timer is needed, because a node pings every member after a pause,
+ * and the offsets of their replies reveal the gap.
  */
 export class Stream {
   readonly #post: (message: StreamMessage) => boolean;
@@ -96,7 +97,7 @@ export class Stream {
   }
 
   /**
-   * Every payload that is already on its way reveals the same hole, and each request makes the peer
+   * Every payload that is already on its way reveals the same gap, and each request makes the peer
    * resend its whole backlog. So a request is repeated only once it may have been lost itself.
    */
   #requestResend(): void {
