@@ -158,8 +158,8 @@ function openHocuspocus(document: Y.Doc, { room: name, node }: Entry) {
       super({
         ...target,
         attach: (listener) => groupOnNode(node as DoyenNode, 'key', target).add(listener),
-        // Hocuspocus 3 reconnects even if it is destroyed during its backoff. In a real tab that has
-        // closed, that timer would not run.
+        // Hocuspocus 3 reconnects even if it is destroyed during its backoff. In a real tab that
+        // has closed, that timer would not run.
         onUnshare: (reason) => node?.state !== 'left' && unshared.push(reason),
       });
     }
