@@ -22,7 +22,9 @@ function store(file, doc) {
 function merge(doc, body) {
   // In Node's shared buffers, a truncated body would be read past its end.
   const { update, stateVector } = decodeAny(new Uint8Array(body));
-  if (!(update instanceof Uint8Array && stateVector instanceof Uint8Array)) throw new TypeError();
+  if (!(update instanceof Uint8Array && stateVector instanceof Uint8Array)) {
+    throw new TypeError('Expected update and stateVector to be byte arrays');
+  }
 
   Y.applyUpdate(doc, update);
   Y.applyUpdate(new Y.Doc(), Y.encodeStateAsUpdate(doc)); // never store what cannot be loaded
