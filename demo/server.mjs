@@ -5,9 +5,10 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createSignalingServer } from '@doyen/signaling/node';
 import { createServer, preview } from 'vite';
+import { FEED_LIMITS, FeedServer } from './backend/feed-server.mjs';
+import { NodeAdapter } from './backend/node-adapter.mjs';
+import { SYNC_LIMITS, SyncServer } from './backend/sync-server.mjs';
 import { DocsOnDemand } from './docs-on-demand.mjs';
-import { FeedServer } from './feed-server.mjs';
-import { SyncServer } from './sync/sync-server.mjs';
 
 const root = path.dirname(fileURLToPath(import.meta.url));
 
@@ -45,14 +46,13 @@ export async function startDemo({ port = 5173, dev = false, hasStun = false } = 
   const sync = new SyncServer();
   const docs = new DocsOnDemand();
   const server = /** @type {import('node:http').Server} */ (site.httpServer);
-  signaling.attach(server);
-  feed.attach(server);
-  sync.attach(server);
+  const parts = [new NodeAdapter(feed, FEED_LIMITS), signaling, new NodeAdapter(sync, SYNC_LIMITS)];
+  for (const part of parts) part.attach(server);
   /** @type {import('vite').Connect.NextHandleFunction} */
   const handle = (request, response, next) => {
     // Lets a page on localhost build a link for other devices.
     if (request.url === '/network') response.end(JSON.stringify(site.resolvedUrls?.network ?? []));
-    else if (![feed, signaling, sync, docs].some((part) => part.handle(request, response))) next();
+    else if (![...parts, docs].some((part) => part.handle(request, response))) next();
   };
   // Run before Vite's middleware, which would respond with a page.
   site.middlewares.stack.unshift({ route: '', handle });
@@ -67,7 +67,7 @@ export async function startDemo({ port = 5173, dev = false, hasStun = false } = 
     feed,
     sync,
     close: async () => {
-      feed.close();
+      feed.stop();
       sync.stop();
       await docs.close();
       await signaling.stop();

@@ -1,9 +1,12 @@
+import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { type ClientOptions, WebSocket } from 'ws';
+import { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
-import { SyncServer } from '../sync/sync-server.mjs';
+import { NodeAdapter } from '../backend/node-adapter.mjs';
+import { SYNC_LIMITS, SyncServer } from '../backend/sync-server.mjs';
 
 /** The server's document limit. */
 const DOCUMENTS = 32;
@@ -13,10 +16,11 @@ let sync: SyncServer;
 
 beforeEach(async () => {
   sync = new SyncServer();
+  const adapter = new NodeAdapter(sync, SYNC_LIMITS);
   http = createServer((request, response) => {
-    if (!sync.handle(request, response)) response.writeHead(404).end();
+    if (!adapter.handle(request, response)) response.writeHead(404).end();
   });
-  sync.attach(http);
+  adapter.attach(http);
   await new Promise<void>((resolve) => http.listen(0, '127.0.0.1', resolve));
 });
 
@@ -98,6 +102,78 @@ test('a restart drops, forgets and refuses one document, and leaves the others a
   await ask('b', { method: 'POST', headers: { origin: 'http://elsewhere.example' } });
   expect(await ask('b')).toEqual(running);
 });
+
+test('providers exchange text and cursors, and a lost socket takes its cursor with it', async () => {
+  const ada = connect('a');
+  ada.doc.getText('text').insert(0, 'abc');
+  ada.awareness.setLocalState({ name: 'Ada' });
+  await expect.poll(() => ada.synced).toBe(true);
+
+  const bob = connect('a');
+  const cursorOfAda = () => bob.awareness.getStates().get(ada.doc.clientID);
+  await expect.poll(() => bob.doc.getText('text').toString()).toBe('abc');
+  await expect.poll(cursorOfAda).toEqual({ name: 'Ada' });
+  bob.doc.getText('text').insert(3, 'd');
+  await expect.poll(() => ada.doc.getText('text').toString()).toBe('abcd');
+
+  // Unlike `disconnect()`, this lets the provider say nothing before it goes.
+  ada.shouldConnect = false;
+  ada.ws?.close();
+  await expect.poll(cursorOfAda).toBeUndefined();
+});
+
+test('a lone provider hears its own cursor, which keeps it from reconnecting', async () => {
+  const ada = connect('a');
+  await expect.poll(() => ada.synced).toBe(true);
+  const frames: string[] = [];
+  ada.ws?.addEventListener('message', ({ data }) => frames.push(Buffer.from(data).toString()));
+
+  ada.awareness.setLocalState({ name: 'Ada' });
+  await expect.poll(() => frames.join()).toContain('"Ada"');
+});
+
+test.each([
+  ['text', 'hello'],
+  ['an empty frame', new Uint8Array()],
+  ['an unknown sync step', Uint8Array.of(0, 9)],
+  ['a truncated cursor', Uint8Array.of(1, 2, 1, 200)],
+])('%s closes only the socket that sent it', async (_name, frame) => {
+  const [sender] = await Promise.all([open('a'), open('a')]);
+  const closed = closeCode(sender);
+  sender.send(frame);
+
+  expect(await closed).toBe(1007);
+  await expect.poll(() => sync.sockets('a')).toBe(1);
+});
+
+test('a socket that stops answering pings is dropped', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const [silent, healthy] = await Promise.all([open('a', { autoPong: false }), open('a')]);
+  const closed = closeCode(silent);
+
+  vi.advanceTimersByTime(30_000);
+  await once(healthy, 'ping');
+  // The server answers this ping after it has read the pong that precedes it.
+  healthy.ping();
+  await once(healthy, 'pong');
+  vi.advanceTimersByTime(30_000);
+
+  expect(await closed).toBe(1006);
+  await expect.poll(() => sync.sockets('a')).toBe(1);
+});
+
+function connect(document: string): WebsocketProvider {
+  const provider = new WebsocketProvider(`ws://${host()}/sync`, document, new Y.Doc(), {
+    WebSocketPolyfill: WebSocket as unknown as typeof globalThis.WebSocket,
+    disableBc: true,
+  });
+  onTestFinished(() => {
+    provider.destroy();
+    provider.doc.destroy();
+  });
+  return provider;
+}
 
 /** Sockets by document name. */
 const opened = new Map<string, WebSocket[]>();

@@ -1,4 +1,4 @@
-// How a member reaches feed-server.mjs.
+// How a member reaches backend/feed-server.mjs.
 import { socketUrl } from '../address.ts';
 
 export interface Order {
