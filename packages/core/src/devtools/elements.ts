@@ -15,6 +15,11 @@ export function setText(target: Element, text: string): void {
   if (target.textContent !== text) target.textContent = text;
 }
 
+/** Assigning to `hidden` would make the browser recompute styles at every refresh. */
+export function setHidden(target: Element, isHidden: boolean): void {
+  target.toggleAttribute('hidden', isHidden);
+}
+
 /** A table of text that updates in place and is hidden while empty. */
 export class Table {
   readonly root: HTMLTableElement;
@@ -33,7 +38,7 @@ export class Table {
     const body = this.#body;
     const shown = rows.slice(0, maxRows);
     const count = rows.length > maxRows ? `${maxRows} of ${rows.length}` : rows.length;
-    this.root.hidden = rows.length === 0;
+    setHidden(this.root, rows.length === 0);
     setText(this.#caption, `${this.#title} (${count})`);
 
     while (body.rows.length > shown.length) body.deleteRow(-1);

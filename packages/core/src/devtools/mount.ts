@@ -1,7 +1,7 @@
 import { checkOptions, FUNCTION, hasMethods, type Rules } from '../base/validation.ts';
 import type { DoyenNode } from '../node/node.ts';
 import { sharedNodes } from '../node/shared-nodes.ts';
-import { element } from './elements.ts';
+import { element, setHidden } from './elements.ts';
 import { NodeView } from './node-view.ts';
 import { STYLE } from './style.ts';
 
@@ -61,8 +61,8 @@ export function mountDevtools(options: DevtoolsOptions = {}): () => void {
       if (panel.open) view.refresh();
     }
 
-    empty.hidden = current.length > 0;
-    legend.hidden = current.length === 0;
+    setHidden(empty, current.length > 0);
+    setHidden(legend, current.length === 0);
   };
 
   refresh();

@@ -71,7 +71,10 @@ export class NodeView {
     const isRequested = inspection.epoch === this.#requestedEpoch;
     setText(this.#hint, obstacle ?? (isRequested ? REQUESTED : ''));
     // Unlike `disabled`, this keeps the keyboard focus on the button after a handover.
-    this.#button.setAttribute('aria-disabled', String(obstacle !== undefined));
+    const disabled = String(obstacle !== undefined);
+    if (this.#button.getAttribute('aria-disabled') !== disabled) {
+      this.#button.setAttribute('aria-disabled', disabled);
+    }
 
     this.#members.show(members.map((member) => this.#memberRow(member, member.id === leader?.id)));
     this.#unreachable.show(
