@@ -1,8 +1,15 @@
 import { byId, html, keyed, setAttributes, setText, svg } from '../view/element.ts';
 import { drawServer, lineTo } from '../view/server-box.ts';
+import type { Order } from './api.ts';
 import type { Cluster } from './cluster.ts';
 import type { Member, MemberState } from './member.ts';
 import { newsOf } from './news.ts';
+
+/** By one row's height. */
+const SLIDE = { translate: ['0 -24px', '0 0'] };
+const SLIDE_TIMING = { duration: 100, easing: 'ease-out' };
+
+const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
 /**
  * Draws the server, a window for each member, and a line for each socket that the server reports.
@@ -46,10 +53,19 @@ function drawMember({ state, tally }: Member): void {
     setText(part(count), String(tally[count]));
     part(count).classList.toggle('wrong', count !== 'received' && tally[count] > 0);
   }
-  const items = new Map(tally.recent.map(({ id, item }) => [String(id), item]));
-  keyed(part('orders'), [...items.keys()], (id) =>
+  drawOrders(part('orders ol'), tally.recent);
+}
+
+function drawOrders(list: HTMLElement, orders: readonly Order[]): void {
+  const previous = list.firstElementChild;
+  const items = new Map(orders.map(({ id, item }) => [String(id), item]));
+  const [newest] = keyed(list, [...items.keys()], (id) =>
     html('li', {}, html('b', {}, `#${id.slice(-3)}`), ` ${items.get(id)}`),
   );
+
+  // The compositor slides the whole list. Growing the new row instead would lay out and paint the
+  // page in every frame, twice a second for as long as it is open.
+  if (newest && newest !== previous && !reducedMotion.matches) list.animate(SLIDE, SLIDE_TIMING);
 }
 
 function addWindow(name: string): HTMLElement {
