@@ -181,14 +181,13 @@ function drawState(situation: Situation): void {
   setText(byId('epoch'), String(cluster.epoch));
   setText(byId('member-count'), String(cluster.members.length));
   setAttributes(document.body, { class: `${condition}${leads ? ' leads' : ''}` });
-  document.title = `${leads ? '♛ ' : ''}${nameOf(cluster.self)} · epoch ${cluster.epoch} · Doyen`;
+  const title = `${leads ? '♛ ' : ''}${nameOf(cluster.self)} · epoch ${cluster.epoch} · Doyen`;
+  if (document.title !== title) document.title = title;
   setAttributes(byId('icon'), { href: tabIcon(colorOf(cluster.colors, cluster.self), leads) });
 }
 
 function drawProgress({ done, total, tiles, refusedStale }: Progress): void {
-  const bar = byId<HTMLProgressElement>('progress');
-  bar.max = Math.max(total, 1);
-  bar.value = done;
+  setAttributes(byId('progress'), { max: Math.max(total, 1), value: done });
   const again = tiles.filter(({ computed }) => computed > 1).length;
   setText(byId('done'), `${done} of ${total} tiles`);
   setText(byId('share'), total > 0 && done === total ? 'complete' : '');

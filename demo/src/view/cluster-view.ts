@@ -29,7 +29,8 @@ export function describeLink({ link, rttMs }: MemberView): string {
   return rttMs === undefined ? 'direct' : `direct, ${formatMs(rttMs)}`;
 }
 
+/** Fractions of a millisecond would change with every heartbeat, and keep the page painting. */
 export function formatMs(ms: number): string {
-  if (ms < 10) return `${ms.toFixed(1)} ms`;
+  if (ms < 1) return '<1 ms';
   return ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
 }

@@ -29,11 +29,15 @@ export function svg<Name extends keyof SVGElementTagNameMap>(
   return element;
 }
 
-/** `undefined` and `false` remove an attribute. */
+/**
+ * `undefined` and `false` remove an attribute. Skips unchanged values, because setting one makes the
+ * browser recompute styles, and repaint an SVG.
+ */
 export function setAttributes(element: Element, attributes: Attributes): void {
   for (const [name, value] of Object.entries(attributes)) {
+    const text = value === true ? '' : String(value);
     if (value === undefined || value === false) element.removeAttribute(name);
-    else element.setAttribute(name, value === true ? '' : String(value));
+    else if (element.getAttribute(name) !== text) element.setAttribute(name, text);
   }
 }
 
@@ -57,7 +61,7 @@ export function keyed<E extends Element>(
   for (const [key, child] of present) if (key === null || !keys.includes(key)) child.remove();
   return keys.map((key, index) => {
     const element = (present.get(key) as E | undefined) ?? make(key);
-    element.setAttribute('data-key', key);
+    setAttributes(element, { 'data-key': key });
     if (parent.children[index] !== element)
       parent.insertBefore(element, parent.children[index] ?? null);
     return element;

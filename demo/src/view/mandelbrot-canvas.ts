@@ -13,6 +13,8 @@ export class MandelbrotCanvas {
   readonly #outlines: HTMLCanvasElement;
   #picture: Picture | null = null;
   #painted: Job['value']['tiles'] = {};
+  /** Describes what the overlay shows, so that it is painted only when that changes. */
+  #outlined = '';
 
   constructor(canvas: HTMLCanvasElement, outlines: HTMLCanvasElement) {
     this.#canvas = canvas;
@@ -32,6 +34,7 @@ export class MandelbrotCanvas {
 
   #clear(picture: Picture): void {
     this.#painted = {};
+    this.#outlined = '';
     this.#picture = picture;
     for (const canvas of [this.#canvas, this.#outlines]) {
       canvas.width = picture.width;
@@ -52,7 +55,10 @@ export class MandelbrotCanvas {
     colors: ColorOwners,
   ): void {
     const context = this.#outlines.getContext('2d');
-    if (!context || !this.#picture) return;
+    const outlined = JSON.stringify([tiles, [...inFlight], tint, colors]);
+    if (!context || !this.#picture || outlined === this.#outlined) return;
+    this.#outlined = outlined;
+
     context.clearRect(0, 0, this.#outlines.width, this.#outlines.height);
     if (tint !== 'none') {
       for (const { id, by, epoch } of tiles) {
