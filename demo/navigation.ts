@@ -12,22 +12,25 @@ export const PAGES = {
   'database.html': 'Database',
 };
 
+const STAND_IN_NOTICE = `<p class="stand-in quiet">A worker in your browser stands in for the server.
+  To try other devices, run <code>npm start</code> in a clone.</p>`;
+
 /**
  * Replaces `<!-- navigation -->` in each page, so that all have the same one before any script
  * runs.
  */
-export function navigation(): Plugin {
+export function navigation({ isHosted }: { readonly isHosted: boolean }): Plugin {
   return {
     name: 'navigation',
     transformIndexHtml: {
       order: 'pre',
       handler: (html, { filename }) =>
-        html.replace('<!-- navigation -->', markup(path.basename(filename))),
+        html.replace('<!-- navigation -->', markup(path.basename(filename), isHosted)),
     },
   };
 }
 
-function markup(current: string): string {
+function markup(current: string, isHosted: boolean): string {
   const links = Object.entries(PAGES).map(([file, label]) => {
     const href = file === 'index.html' ? './' : `./${file}`;
     return `<a href="${href}"${file === current ? ' aria-current="page"' : ''}>${label}</a>`;
@@ -35,7 +38,8 @@ function markup(current: string): string {
   return `<nav aria-label="Demos">
     <span class="brand"><svg viewBox="0 0 24 20" aria-hidden="true"><path d="M2 17 0 4l7 5 5-8 5 8 7-5-2 13z" /></svg> Doyen</span>
     <span class="pages">${links.join(' ')}</span>
-    <a href="./docs/" target="_blank" rel="noopener">Docs</a>
+    <a href="%DOCS_URL%" target="_blank" rel="noopener">Docs</a>
   </nav>
+  ${isHosted ? STAND_IN_NOTICE : ''}
   <script type="module" src="/src/view/last-address.ts"></script>`;
 }

@@ -1,3 +1,4 @@
+import '#site';
 import { mount } from '../../examples/react-flow/main.tsx';
 import { socketUrl } from './address.ts';
 import { byId } from './view/element.ts';

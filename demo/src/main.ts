@@ -1,4 +1,5 @@
 import type { DoyenNode } from '@doyen/core';
+import { site } from '#site';
 import { readAddress } from './address.ts';
 import { type Progress, progressOf } from './computation/progress.ts';
 import { networkProblem } from './network-probe.ts';
@@ -13,9 +14,11 @@ declare global {
   var doyenDemo: { progress(): Progress };
 }
 
+await site.start();
+
 let tab: Tab | null = null;
 const page = new Page({ joinAgain: () => void join() });
-offerPrivateRoom();
+if (site.linkForOthers) offerPrivateRoom();
 
 globalThis.doyenDemo = { progress: () => progressOf(tab?.computation.job) };
 
@@ -28,7 +31,7 @@ async function join(): Promise<void> {
     tab = await Tab.join(address);
     globalThis.doyen = tab.node;
     page.show(tab);
-    if (address.secret !== null) void showRoomLink();
+    if (address.secret !== null) void site.linkForOthers?.().then(showRoomLink);
   } catch (error) {
     page.showFailure(explain(error));
   }

@@ -1,8 +1,11 @@
+import { site } from '#site';
 import { mount } from '../../examples/poker/main.tsx';
 import { nameIn, socketUrl } from './address.ts';
 import { byId, html } from './view/element.ts';
 import { explain } from './view/explain.ts';
 import { inviteAsNewPlayer } from './view/masthead.ts';
+
+await site.start();
 
 const url = new URL(location.href);
 inviteAsNewPlayer();

@@ -1,4 +1,5 @@
 import { mountDevtools, sharedNodes } from '@doyen/core/devtools';
+import { site } from '#site';
 import { nameIn } from '../address.ts';
 import { nameOf } from '../name.ts';
 import { byId } from '../view/element.ts';
@@ -11,6 +12,8 @@ declare global {
   /** Exposed for the console and for tests. */
   var doyenTable: { readonly table: Table['api']; killLeader(): void } | undefined;
 }
+
+await site.start();
 
 addEventListener('hashchange', () => location.reload());
 nameLinks();

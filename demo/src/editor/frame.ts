@@ -1,4 +1,5 @@
 // Runs in an editor's iframe, which stands in for a tab with its own node, document and provider.
+import '#site';
 import type { EditorView } from '@codemirror/view';
 import type { DoyenNode } from '@doyen/core';
 import type { WebsocketProvider } from 'y-websocket';

@@ -1,3 +1,4 @@
+import { site } from '#site';
 import { nameIn } from '../address.ts';
 import { networkProblem } from '../network-probe.ts';
 import { Drawing } from '../view/drawing.ts';
@@ -11,6 +12,8 @@ declare global {
   /** Exposed for the console and for tests. */
   var doyenText: Pair;
 }
+
+await site.start();
 
 addEventListener('hashchange', () => location.reload());
 

@@ -1,3 +1,4 @@
+import { site } from '#site';
 import type { Pair } from './pair.ts';
 import { nameOfMember } from './seat.ts';
 
@@ -10,7 +11,7 @@ export function newsOf(pair: Pair): [headline: string, detail: string] {
   const { editors, incident, leader, server } = pair;
 
   if (server.status === 'unreachable') {
-    return ['The demo’s server is gone.', 'Run npm start again. This page keeps your text.'];
+    return ['The demo’s server is gone.', `${site.remedy} This page keeps your text.`];
   }
   if (server.status === 'restarting') return ['The server is restarting…', KEEP_TYPING];
   if (editors.some(({ provider }) => !provider.shouldConnect)) {

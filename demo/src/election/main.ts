@@ -1,3 +1,4 @@
+import { site } from '#site';
 import { byId, setText } from '../view/element.ts';
 import { Cluster, type Incident } from './cluster.ts';
 import { drawLog, drawTimeline } from './history.ts';
@@ -12,6 +13,8 @@ const ELECTIONS = {
     'The highest id leads, but one that steps down or loses a split goes to the back of the line.',
   quorum: 'A quorum is a majority: a leader stops unless 3 of the 5 keep confirming it.',
 };
+
+await site.start();
 
 const settings = byId<HTMLFormElement>('settings');
 let cluster = startCluster();

@@ -1,7 +1,10 @@
+import { site } from '#site';
 import { Drawing } from '../view/drawing.ts';
 import { byId } from '../view/element.ts';
 import { Cluster, type Incident } from './cluster.ts';
 import { drawStage } from './stage.ts';
+
+await site.start();
 
 const drawing = new Drawing(() => drawStage(cluster));
 const cluster = new Cluster(() => drawing.soon());

@@ -1,4 +1,5 @@
 // Stands in for a tab: it runs feed.ts, and reports what it would render.
+import '#site';
 import { orders } from './feed.ts';
 import type { Command } from './member.ts';
 import { report } from './report.ts';

@@ -1,3 +1,4 @@
+import { site } from '#site';
 import { type Cluster, hangTimeoutOf, type Incident } from './cluster.ts';
 import type { MemberState } from './member.ts';
 
@@ -10,7 +11,7 @@ export function newsOf(cluster: Cluster): [headline: string, detail: string] {
     others.some((other) => other.id === id) ? `${name} in the other tab` : name;
 
   if (server.status === 'unreachable')
-    return ['The demo’s server is gone.', 'Run npm start again. This page keeps trying.'];
+    return ['The demo’s server is gone.', `${site.remedy} This page keeps trying.`];
   if (server.status === 'restarting')
     return ['The server is restarting…', 'The leader retries with backoff.'];
   if (incident && !incident.outcome && incident.cause !== 'restart')

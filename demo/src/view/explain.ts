@@ -1,4 +1,6 @@
-const NO_SERVER = 'The demo’s server is not responding. Check that “npm start” is still running.';
+import { site } from '#site';
+
+const NO_SERVER = `The demo’s server is not responding. ${site.remedy}`;
 const NO_ANSWER = 'The leader did not answer in time. Close its tab if it is stuck, and try again.';
 const NO_STORAGE =
   'This browser blocks the storage that this page needs. Allow site data, or leave private browsing, and reload.';

@@ -1,8 +1,9 @@
 import { createSecret } from '@doyen/webrtc';
 import { byId, setAttributes, setText } from './element.ts';
 
-/** Wires up the private room buttons. Changing the URL fragment reloads the page. */
+/** Shows the private room buttons. Changing the URL fragment reloads the page. */
 export function offerPrivateRoom(): void {
+  setAttributes(byId('room'), { hidden: false });
   byId('private-room').addEventListener('click', () => {
     location.hash = `room=${createSecret()}`;
   });
@@ -10,8 +11,7 @@ export function offerPrivateRoom(): void {
 }
 
 /** Shows the link to the private room that this tab is in. */
-export async function showRoomLink(): Promise<void> {
-  const link = await linkForOthers();
+export async function showRoomLink(link: string): Promise<void> {
   byId<HTMLInputElement>('room-link').value = link;
   setAttributes(byId('room-offer'), { hidden: true });
   setAttributes(byId('room-entry'), { hidden: false });
@@ -21,17 +21,6 @@ export async function showRoomLink(): Promise<void> {
     import('lean-qr/extras/svg'),
   ]);
   toSvg(generate(link), byId<SVGElement>('room-code'), { off: 'white' });
-}
-
-/** Returns the page URL, replacing localhost with an address that other devices can reach. */
-export async function linkForOthers(): Promise<string> {
-  const link = new URL(location.href);
-  if (['localhost', '127.0.0.1', '[::1]'].includes(link.hostname)) {
-    const response = await fetch('/network');
-    const [address] = (await response.json()) as string[];
-    if (address !== undefined) link.host = new URL(address).host;
-  }
-  return link.href;
 }
 
 function copyLink(): void {

@@ -1,3 +1,4 @@
+import { site } from '#site';
 import type { Progress } from '../computation/progress.ts';
 import { nameOf } from '../name.ts';
 import type { Condition } from '../tab.ts';
@@ -51,8 +52,11 @@ export function hintOf(situation: Situation): string {
     return 'Starting a new picture. The leader crashes partway through.';
   if (situation.hasLeaderCrashed) return 'The others notice its silence within seconds.';
   if (!cluster.leader) return 'The leader hands out the tiles, so the work waits for one.';
-  if (cluster.members.length === 1)
-    return 'Add a peer, or open another tab here or on another device on your network.';
+  if (cluster.members.length === 1) {
+    return site.linkForOthers
+      ? 'Add a peer, or open another tab here or on another device on your network.'
+      : 'Add a peer, or open another tab.';
+  }
   const kept = progress.tiles.filter(({ epoch }) => epoch < cluster.epoch).length;
   if (kept > 0 && kept < progress.total) {
     const tiles = kept === 1 ? '1 finished tile' : `${kept} finished tiles`;
