@@ -3,16 +3,21 @@
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { command } from '../test-support/programs/command.mjs';
-import { compile, install, nodeProblem, root, tool } from '../test-support/programs/workspace.mjs';
+import {
+  compile,
+  DEMO_PROJECTS,
+  install,
+  nodeProblem,
+  root,
+  tool,
+} from '../test-support/programs/workspace.mjs';
 
 const PORT = 5173;
-/** The demo's board and game are examples, whose sources it imports. */
-const PROJECTS = ['doyen-demo', 'doyen-example-react-flow', 'doyen-example-poker'];
 
 async function main() {
   const problem = nodeProblem() ?? portProblem();
   if (problem) return fail(problem);
-  if (!(await install(...PROJECTS))) return fail('The dependencies could not be installed.');
+  if (!(await install(...DEMO_PROJECTS))) return fail('The dependencies could not be installed.');
   const dev = process.argv.includes('--dev');
   if (!(await build({ dev }))) return fail('The demo could not be built.');
   await serve({ dev });

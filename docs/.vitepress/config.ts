@@ -28,6 +28,17 @@ export default defineConfig({
     footer: { message: 'Released under the MIT License.' },
   },
   vite: {
+    plugins: [
+      {
+        // Only a build contains the demo, so `npm run docs` sends a reader to its description.
+        name: 'absent-demo',
+        configureServer({ middlewares }) {
+          middlewares.use(`${base}demo`, (_request, response) => {
+            response.writeHead(302, { location: `${base}#try-the-demo` }).end();
+          });
+        },
+      },
+    ],
     // Otherwise, the dev server finds the worker's dependencies late and reloads the page.
     optimizeDeps: { entries: ['.vitepress/home/member-worker.ts'] },
     worker: { format: 'es' },

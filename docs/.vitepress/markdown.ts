@@ -11,6 +11,27 @@ function slugify(heading: string): string {
     .replaceAll(' ', '-');
 }
 
+/** Matches the source of a page of the demo, or the section that describes it on GitHub. */
+const DEMO_PAGE = /^demo\/(?:(\w+)\.html|README\.md#the-(\w+))$/;
+
+/** Makes a link to a page of the demo open that page. */
+function openDemoPages(md: MarkdownRenderer): void {
+  md.core.ruler.push('demo-pages', ({ tokens, env }) => {
+    const folder = path.posix.dirname(env.relativePath ?? '');
+
+    for (const link of tokens.flatMap(({ children }) => children ?? [])) {
+      const file = path.posix.join('docs', folder, link.attrGet('href') ?? '');
+      const [, source, section] = DEMO_PAGE.exec(file) ?? [];
+      const page = source ?? section;
+      if (!page) continue;
+
+      link.attrSet('href', path.posix.relative(folder, `demo/${page}.html`));
+      // This keeps the site's router from handling the click.
+      link.attrSet('target', '_self');
+    }
+  });
+}
+
 /** Pages link to files that are not part of the site. Shows their paths instead. */
 function nameRepositoryFiles(md: MarkdownRenderer): void {
   md.core.ruler.push('repository-files', ({ tokens, env }) => {
@@ -66,5 +87,10 @@ export const markdown: MarkdownOptions = {
   theme: { light: 'github-light-high-contrast', dark: 'github-dark-default' },
   anchor: { slugify },
   config: (md) =>
-    md.use(nameRepositoryFiles).use(rootPublicImages).use(groupSamples).use(repeatInstallWarning),
+    md
+      .use(openDemoPages)
+      .use(nameRepositoryFiles)
+      .use(rootPublicImages)
+      .use(groupSamples)
+      .use(repeatInstallWarning),
 };

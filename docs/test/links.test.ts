@@ -8,7 +8,7 @@ const FILES = {
   '.vitepress/config.ts': `import site from '../../../.vitepress/config.ts';
     export default { ...site, head: [], themeConfig: { nav: [{ text: 'Nav', link: '/no-nav' }] } };`,
   'other.md': '# Other\n\n## 1. `node.leave()`',
-  'index.md': `# Home\n\n[valid](other.md#1-nodeleave) [valid](#home) [page](no-page.md)
+  'index.md': `# Home\n\n[valid](other.md#1-nodeleave) [valid](#home) [absent](demo/index.html) [page](no-page.md)
     [anchor](other.md#no-anchor) [local](#no-local) <a href="/other.html">no base</a>`,
 };
 

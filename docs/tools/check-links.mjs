@@ -5,7 +5,8 @@ const ORIGIN = 'https://site.invalid';
 
 /**
  * Throws if a built page refers to a missing file or anchor. Unlike the check in VitePress, this
- * covers anchors, the navigation, components and links that omit the base path.
+ * covers anchors, the navigation, components and links that omit the base path. Links to the demo
+ * are checked only if it has been built.
  *
  * @param {string} outDir
  * @param {string} base
@@ -17,13 +18,14 @@ export function checkLinks(outDir, base) {
       file.endsWith('.html') ? readFileSync(path.join(outDir, file), 'utf8') : '',
     ]),
   );
+  const hasDemo = files.has(`${base}demo/index.html`);
+
   // Keyed by target, because a broken sidebar link appears on every page.
   const broken = new Map();
   for (const [page, html] of files) {
     for (const [, link] of html.matchAll(/<(?:a|img|link)\b[^>]*? (?:href|src)="([^"]*)"/g)) {
       const { origin, pathname, hash } = new URL(link, ORIGIN + page);
-      // The demo, which is not part of the build, is one level above the site.
-      if (origin !== ORIGIN || link === `${base}../`) continue;
+      if (origin !== ORIGIN || (!hasDemo && pathname.startsWith(`${base}demo/`))) continue;
       const target = files.get(decodeURI(pathname).replace(/\/$/, '/index.html'));
       const id = decodeURIComponent(hash.slice(1));
       if (target === undefined || (id && !target.includes(` id="${id}"`)))

@@ -1,22 +1,47 @@
 import path from 'node:path';
-import { parseArgs } from 'node:util';
-import { build, createServer } from 'vitepress';
-import { root } from '../../test-support/programs/workspace.mjs';
+import { build, createServer, resolveConfig } from 'vitepress';
+import { command } from '../../test-support/programs/command.mjs';
+import { root, tool } from '../../test-support/programs/workspace.mjs';
+import { checkLinks } from './check-links.mjs';
 import { generateReference } from './reference.mjs';
 
-/** Generates the reference, then builds or serves the site. See scripts/docs.mjs. */
-export async function run() {
-  const { values } = parseArgs({
-    options: {
-      build: { type: 'boolean' },
-      outDir: { type: 'string' },
-      port: { type: 'string', default: '5180' },
-    },
-  });
-  const docs = path.join(root, 'docs');
+const docs = path.join(root, 'docs');
+
+/**
+ * Generates the reference, then builds or serves the site. See scripts/docs.mjs.
+ *
+ * @param {{ isBuild: boolean, hasDemo: boolean, outDir?: string, port: number }} options
+ */
+export async function run({ isBuild, hasDemo, outDir, port }) {
   await generateReference();
-  if (values.build) return await build(docs, values.outDir ? { outDir: values.outDir } : {});
-  const server = await createServer(docs, { port: Number(values.port) });
-  await server.listen();
-  server.printUrls();
+
+  if (isBuild) {
+    const folder = path.resolve(outDir ?? path.join(docs, '.vitepress/dist'));
+    await build(docs, { outDir: folder });
+    if (hasDemo) await addDemo(folder);
+  } else {
+    const server = await createServer(docs, { port });
+    await server.listen();
+    server.printUrls();
+  }
+}
+
+/** @param {string} outDir */
+async function addDemo(outDir) {
+  console.log('Building the demo…');
+  const options = [
+    '--mode',
+    'hosted',
+    '--outDir',
+    path.join(outDir, 'demo'),
+    '--logLevel',
+    'error',
+  ];
+  const args = [tool('vite', 'vite'), 'build', 'demo', ...options];
+  const { code } = await command(process.execPath, args, { cwd: root });
+  if (code !== 0) throw new Error('The demo could not be built.');
+
+  // Only now can the links between the guides and the demo be checked.
+  const { site } = await resolveConfig(docs, 'build');
+  checkLinks(outDir, site.base);
 }

@@ -18,11 +18,15 @@ export async function installPreview() {
   if (!(await install(PROJECT))) throw new Error('The dependencies could not be installed.');
 }
 
-/** @param {AbortSignal} [signal] Stops the build. */
-export async function buildPreview(signal) {
-  await promisify(execFile)(process.execPath, ['scripts/docs.mjs', '--build', '--outDir', outDir], {
+/**
+ * @param {AbortSignal} [signal] Stops the build.
+ * @param {{ hasDemo?: boolean }} [options] The demo itself has no use for a static copy of itself.
+ */
+export async function buildPreview(signal, { hasDemo = false } = {}) {
+  const options = ['--build', '--outDir', outDir, ...(hasDemo ? [] : ['--without-demo'])];
+  await promisify(execFile)(process.execPath, ['scripts/docs.mjs', ...options], {
     cwd: root,
-    env: { ...process.env, NODE_ENV: 'production', DOCS_BASE: BASE, DOCS_IN_DEMO: '1' },
+    env: { ...process.env, NODE_ENV: 'production', DOCS_BASE: BASE },
     signal,
   });
 }

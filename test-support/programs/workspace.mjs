@@ -9,6 +9,9 @@ export const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '
 
 const manifest = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
 
+/** What the demo needs installed. Its board and game are examples, whose sources it imports. */
+export const DEMO_PROJECTS = ['doyen-demo', 'doyen-example-react-flow', 'doyen-example-poker'];
+
 const LOCKFILE = path.join(root, 'pnpm-lock.yaml');
 const VIRTUAL_STORE = path.join(root, 'node_modules/.pnpm');
 /** As its last step, pnpm saves the part of the lockfile that it has installed. */
