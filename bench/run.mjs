@@ -11,6 +11,7 @@ const PARTS = [
   'sizes',
   'mesh',
   'connect',
+  'failover',
   'crowd',
   'server',
   'node-room',

@@ -4,11 +4,8 @@ import { createSignalingServer } from '@doyen/signaling/node';
 import { build } from 'esbuild';
 import { ExpressPeerServer } from 'peer';
 
-/**
- * Creates a site that serves one script and Doyen's signaling, and a PeerJS server. Neither listens
- * yet.
- */
-export async function createServers(pageUrl) {
+/** Creates a site that serves one script and Doyen's signaling. It does not listen yet. */
+export async function createSite(pageUrl) {
   const entryPoints = [fileURLToPath(pageUrl)];
   const { outputFiles } = await build({ entryPoints, bundle: true, write: false });
   const site = createServer((request, response) => {
@@ -18,6 +15,12 @@ export async function createServers(pageUrl) {
   });
   const limits = { joinsPerIpPerMin: 100_000 };
   createSignalingServer({ limits, iceServers: [] }).attachAtNewAddress(site);
+  return site;
+}
+
+/** Creates that site and a PeerJS server. Neither listens yet. */
+export async function createServers(pageUrl) {
+  const site = await createSite(pageUrl);
   const peerServer = createServer();
   // It starts when mounted in an Express app. Only its WebSocket endpoint is needed, so a stub will
   // do.

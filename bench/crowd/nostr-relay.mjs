@@ -2,10 +2,10 @@ import { WebSocketServer } from 'ws';
 
 /**
  * The part of a Nostr relay (NIP-01) that Trystero uses. It forwards each event to the subscribers
- * of its topic, and neither stores it nor verifies its signature.
+ * of its topic, and neither stores it nor verifies its signature. `options` are those of `ws`.
  */
-export function startNostrRelay() {
-  const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
+export function startNostrRelay(options = { host: '127.0.0.1', port: 0 }) {
+  const server = new WebSocketServer(options);
   const subscriptions = new WeakMap();
 
   const publish = (event) => {

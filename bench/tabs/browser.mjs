@@ -109,11 +109,11 @@ class Tab {
     await until(() => this.evaluate(() => document.hidden));
   }
 
-  /** Closes the tab normally, so its lifecycle events fire. */
-  async close() {
+  /** Closes the tab normally, so its lifecycle events fire. Takes Puppeteer's options. */
+  async close(options) {
     if (!this.#isOpen) return;
     this.#isOpen = false;
-    await this.#page.close();
+    await this.#page.close(options);
   }
 
   /** Returns a function that crashes the renderer. */

@@ -1,0 +1,92 @@
+// Each contender reports when its job starts and stops, and returns a function that counts the
+// members that it sees. Both rivals announce their own departure in `beforeunload`. Every setting
+// is the default, except that the servers are local and nobody uses STUN.
+import { join } from '@doyen/core';
+import { webrtc } from '@doyen/webrtc';
+import { joinRoom, selfId } from 'trystero';
+import { WebrtcProvider } from 'y-webrtc';
+import { Doc } from 'yjs';
+import { wallClock } from '../tabs/wall-clock.mjs';
+
+const query = Object.fromEntries(new URLSearchParams(location.search));
+const clock = wallClock();
+let isJobRunning = false;
+
+function setJobRunning(shouldRun) {
+  if (shouldRun === isJobRunning) return;
+  isJobRunning = shouldRun;
+  globalThis.report(shouldRun ? 'leads' : 'loses', clock());
+}
+
+/** The rivals' election: of the members that are present, the one with the lowest ID leads. */
+function elect(ownId, otherIds) {
+  setJobRunning(otherIds.every((id) => ownId < id));
+}
+
+async function startDoyen() {
+  const transport = webrtc({ signaling: `ws://${location.host}/v1` });
+  const node = await join({ cluster: query.room, transport });
+
+  node.leadership.lead(async ({ signal }) => {
+    setJobRunning(true);
+    await new Promise((resolve) => signal.addEventListener('abort', resolve));
+    setJobRunning(false);
+  });
+  return () => node.members.length;
+}
+
+async function startTrystero() {
+  const network = { relayConfig: { urls: [query.nostrUrl] }, rtcConfig: { iceServers: [] } };
+  const room = joinRoom({ appId: 'failover', ...network }, query.room);
+  const otherIds = () => Object.keys(room.getPeers());
+
+  const update = () => elect(selfId, otherIds());
+  room.onPeerJoin = update;
+  room.onPeerLeave = update;
+  update();
+  return () => otherIds().length + 1;
+}
+
+/**
+ * A member is present while it has both an awareness state and a connection. The connection is the
+ * first to end after a crash, and only awareness notices a hang.
+ */
+async function startYWebrtc() {
+  const options = { signaling: [query.ySignalingUrl], peerOpts: { config: { iceServers: [] } } };
+  const provider = new WebrtcProvider(query.room, new Doc(), options);
+  // The provider creates its room once the key is ready.
+  await provider.key;
+  const { awareness, room } = provider;
+
+  let connectedIds = [];
+  const otherIds = () => {
+    const awareIds = [...awareness.getStates().values()].map(({ peerId }) => peerId);
+    return connectedIds.filter((id) => awareIds.includes(id));
+  };
+
+  const update = () => elect(room.peerId, otherIds());
+  provider.on('peers', ({ webrtcPeers }) => {
+    connectedIds = webrtcPeers;
+    update();
+  });
+  awareness.on('change', update);
+  awareness.setLocalStateField('peerId', room.peerId);
+  return () => otherIds().length + 1;
+}
+
+/**
+ * Blocks the main thread with a synchronous request that is never answered. As in an endless loop,
+ * the browser's network threads keep running, but this leaves the cores to the other browsers.
+ */
+globalThis.hangSoon = () => {
+  setTimeout(() => {
+    const request = new XMLHttpRequest();
+    request.open('GET', query.silentUrl, false);
+    request.send();
+  });
+};
+
+const contenders = { doyen: startDoyen, trystero: startTrystero, 'y-webrtc': startYWebrtc };
+contenders[query.contender]().then((countMembers) => {
+  globalThis.countMembers = countMembers;
+});
