@@ -1,4 +1,4 @@
-import '#site';
+import '#site'; // on a static host, this redirects the sockets to the stand-in
 import { mount } from '../../examples/react-flow/main.tsx';
 import { socketUrl } from './address.ts';
 import { byId } from './view/element.ts';

@@ -1,5 +1,5 @@
 // Runs in an editor's iframe, which stands in for a tab with its own node, document and provider.
-import '#site';
+import '#site'; // on a static host, this redirects the sockets to the stand-in
 import type { EditorView } from '@codemirror/view';
 import type { DoyenNode } from '@doyen/core';
 import type { WebsocketProvider } from 'y-websocket';

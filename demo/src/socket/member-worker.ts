@@ -1,5 +1,5 @@
 // Stands in for a tab: it runs feed.ts, and reports what it would render.
-import '#site';
+import '#site'; // on a static host, this redirects the sockets to the stand-in
 import { orders } from './feed.ts';
 import type { Command } from './member.ts';
 import { report } from './report.ts';

@@ -30,8 +30,8 @@ export function svg<Name extends keyof SVGElementTagNameMap>(
 }
 
 /**
- * `undefined` and `false` remove an attribute. Skips unchanged values, because setting one makes the
- * browser recompute styles, and repaint an SVG.
+ * `undefined` and `false` remove an attribute. Skips unchanged values, because setting one makes
+ * the browser recompute styles, and repaint an SVG.
  */
 export function setAttributes(element: Element, attributes: Attributes): void {
   for (const [name, value] of Object.entries(attributes)) {
