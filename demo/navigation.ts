@@ -15,6 +15,12 @@ export const PAGES = {
 const STAND_IN_NOTICE = `<p class="stand-in quiet">A worker in your browser stands in for the server.
   To try other devices, run <code>npm start</code> in a clone.</p>`;
 
+/** Some hosts serve `demo/` as `demo`, where every relative URL would point one folder too high. */
+const ADD_TRAILING_SLASH = `<script>
+  if (location.pathname.endsWith('/demo'))
+    location.replace(location.pathname + '/' + location.search + location.hash);
+</script>`;
+
 /**
  * Replaces `<!-- navigation -->` in each page, so that all have the same one before any script
  * runs.
@@ -40,6 +46,6 @@ function markup(current: string, isHosted: boolean): string {
     <span class="pages">${links.join(' ')}</span>
     <a href="%DOCS_URL%" target="_blank" rel="noopener">Docs</a>
   </nav>
-  ${isHosted ? STAND_IN_NOTICE : ''}
+  ${isHosted ? STAND_IN_NOTICE + ADD_TRAILING_SLASH : ''}
   <script type="module" src="/src/view/last-address.ts"></script>`;
 }

@@ -25,7 +25,9 @@ function openDemoPages(md: MarkdownRenderer): void {
       const page = source ?? section;
       if (!page) continue;
 
-      link.attrSet('href', path.posix.relative(folder, `demo/${page}.html`));
+      // Some hosts redirect `demo/index.html` to `demo`, which costs a visitor a second redirect.
+      const name = page === 'index' ? '' : `${page}.html`;
+      link.attrSet('href', `${path.posix.relative(folder, 'demo')}/${name}`);
       // This keeps the site's router from handling the click.
       link.attrSet('target', '_self');
     }

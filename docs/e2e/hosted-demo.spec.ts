@@ -157,6 +157,18 @@ test('Database inserts each row once while its leader is killed', async ({ page 
   await expect(page.locator('#legend li')).toHaveCount(2);
 });
 
+test('the demo starts on a host that serves its folder without a slash', async ({ page }) => {
+  // Such a host has nothing at the wrong paths that the page requests at first.
+  await page.route(`**${BASE}assets/*`, (route) => route.abort());
+  await page.route(`**${BASE}demo?tab=1`, async (route) => {
+    const url = route.request().url().replace('demo?', 'demo/?');
+    await route.fulfill({ response: await route.fetch({ url }) });
+  });
+
+  await page.goto('demo?tab=1', { waitUntil: 'commit' });
+  await expect(page.locator('#headline')).toHaveText(/^(Kai|Liv|Max) leads/);
+});
+
 test.describe('if the worker cannot start', () => {
   test.use({ expectedErrors: /^The worker that stands in/ });
 
