@@ -7,6 +7,8 @@ import { search } from './search.ts';
 
 const base = path.posix.join('/', process.env['DOCS_BASE'] ?? '', '/');
 
+const NO_DEMO = 'This preview has no demo. Run "npm start", or "npm run docs:build" for both.';
+
 export default defineConfig({
   title: 'Doyen',
   description: 'Leader election for browser tabs, devices and edge workers.',
@@ -30,11 +32,10 @@ export default defineConfig({
   vite: {
     plugins: [
       {
-        // Only a build contains the demo, so `npm run docs` sends a reader to its description.
         name: 'absent-demo',
         configureServer({ middlewares }) {
           middlewares.use(`${base}demo`, (_request, response) => {
-            response.writeHead(302, { location: `${base}#try-the-demo` }).end();
+            response.writeHead(404, { 'content-type': 'text/plain' }).end(NO_DEMO);
           });
         },
       },

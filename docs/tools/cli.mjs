@@ -19,6 +19,7 @@ export async function run({ isBuild, hasDemo, outDir, port }) {
     const folder = path.resolve(outDir ?? path.join(docs, '.vitepress/dist'));
     await build(docs, { outDir: folder });
     if (hasDemo) await addDemo(folder);
+    console.log(`The site is in ${folder}.`);
   } else {
     const server = await createServer(docs, { port });
     await server.listen();
