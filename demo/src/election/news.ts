@@ -49,7 +49,7 @@ function plainNews({ timeline: { jobs }, log }: Cluster): News {
   const next = log.fence ? 'pausing the leader' : 'splitting the network';
   return {
     sentence: `${job.member} is the leader in epoch ${job.epoch}, so only ${job.member} runs the job.`,
-    detail: `A term is one leader’s turn, and its epoch is its number. Try ${next}.`,
+    detail: `The epoch numbers each leader’s turn. Try ${next}.`,
   };
 }
 
