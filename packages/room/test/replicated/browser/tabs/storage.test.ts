@@ -150,6 +150,8 @@ describe('IndexedDB failures in Chromium', () => {
     const two = await caching.open(observer.url('b'));
     await two.evaluate(() => page.add('y'));
     await two.close();
+    // Chromium does this by itself once a page has been in the cache for about 30 s.
+    await one.collectGarbage();
     await one.back();
     expect(await one.evaluate(() => 'isOld' in globalThis)).toBe(true);
     expect(await one.evaluate(() => page.read())).toEqual(['x', 'y']);
