@@ -31,7 +31,7 @@ Search, diagrams, the live election and the API reference are still being built.
 document.querySelector('[role=status]').textContent = 'The build has finished. Reload this page to see the result.';</script>`;
 const FAILED = `${NOTICE}<main><h1>The documentation could not be built</h1>
 <p>Fix the error shown in the terminal, then run <code>npm start</code> again.</p></main>`;
-const DEMO_PAGE = new RegExp(`^${BASE}demo/([\\w.]*)$`);
+const DEMO_URL = new RegExp(`^${BASE}demo(?:/([\\w.-]*))?(\\?.*)?$`);
 const HEADERS = { 'content-type': 'text/html; charset=utf-8', 'cache-control': 'no-store' };
 
 /**
@@ -72,9 +72,10 @@ export class DocsOnDemand {
     if (!request.url?.startsWith(BASE)) return false;
 
     // The published site contains a static copy of the demo. Here, its links open the real one.
-    const demoPage = DEMO_PAGE.exec(request.url)?.[1];
-    if (demoPage !== undefined) {
-      response.writeHead(302, { location: `/${demoPage}` }).end();
+    const demoUrl = DEMO_URL.exec(request.url);
+    if (demoUrl) {
+      const [, page = '', query = ''] = demoUrl;
+      response.writeHead(302, { location: `/${page}${query}` }).end();
       return true;
     }
 

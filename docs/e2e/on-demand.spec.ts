@@ -105,6 +105,9 @@ test('the plain pages and the built site link back to the demo', async ({
   build.emit('done');
   await expect.poll(async () => (await fetch(`${origin}/docs/`)).status).toBe(200);
   await followLink();
+
+  const { url } = await fetch(`${origin}/docs/demo/board.html?player=ada`);
+  expect(url).toBe(`${origin}/board.html?player=ada`);
 });
 
 test('during the build, every guide is served, but no generated page or other file', async ({
