@@ -17,6 +17,9 @@ for (const button of byId('faults').querySelectorAll('button')) {
   });
 }
 
-// Workers get no lifecycle events, so those in a cached page could not have left the cluster
-// properly.
+// Workers get no lifecycle events, so those in a cached page could not leave the cluster properly.
+// WebKit would even let them keep their locks.
+addEventListener('pagehide', ({ persisted }) => {
+  if (persisted) for (const member of cluster.members) member.stop();
+});
 addEventListener('pageshow', ({ persisted }) => persisted && location.reload());

@@ -54,8 +54,12 @@ export class Member {
     this.#update({ status: fault, isLeader: false, isReady: false });
   }
 
-  #start(): void {
+  stop(): void {
     this.#worker?.terminate();
+  }
+
+  #start(): void {
+    this.stop();
     this.#worker = new Worker(new URL('./member-worker.ts', import.meta.url), {
       type: 'module',
       name: `browser=${this.#browser}&member=${this.state.id}`,
