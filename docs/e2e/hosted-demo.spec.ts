@@ -79,6 +79,22 @@ for (const [story, hasSharedWorker, end] of [
   });
 }
 
+test('without SharedWorker, a frozen tab gives up the server', async ({ page, context }) => {
+  await context.addInitScript(() => Reflect.deleteProperty(globalThis, 'SharedWorker'));
+  await page.goto('demo/poker.html');
+  await expect(page.getByText('This tab is the host')).toBeVisible();
+  const socket = await context.newPage();
+  await socket.goto('demo/');
+  await expectOrders(socket);
+
+  // Playwright's pages are always visible, so they never really freeze.
+  const server = page.workers().find((worker) => worker.url().includes('server-worker'));
+  expect(server).toBeDefined();
+  await page.evaluate(() => document.dispatchEvent(new Event('freeze')));
+  await expect.poll(() => page.workers()).not.toContain(server);
+  await expectOrders(socket);
+});
+
 test('Election shows a split brain, and heals it', async ({ page }) => {
   await page.goto('./');
   await page.getByRole('link', { name: 'an election' }).click();
@@ -108,9 +124,11 @@ test('Board outlives its host, and offers no invitation', async ({ page }) => {
   await page.goto('guide/editor.html');
   await page.getByRole('link', { name: 'Board page' }).click();
   const leo = page.frameLocator('iframe');
-  await expect(
-    leo.getByText('This device is a guest').or(leo.getByText('is the host')),
-  ).toBeVisible();
+  const roles = () =>
+    Promise.all([page, leo].map((view) => view.getByText(/^This device is/).textContent()));
+  await expect
+    .poll(async () => (await roles()).sort())
+    .toEqual(['This device is a guest', 'This device is the host']);
   await expect(page.locator('.people li')).toHaveCount(2);
   await expect(page.getByLabel('Invitation link')).toHaveCount(0);
 
@@ -192,6 +210,19 @@ test.describe('if the worker cannot start', () => {
 
     await page.goto('demo/election.html');
     await expect(page.getByRole('main')).toHaveText(/could not be loaded.*npm start/);
+  });
+
+  test('because a hung one holds the lock, the page says so', async ({ page, context }) => {
+    const other = await context.newPage();
+    await other.goto('guide/feed.html');
+    await other.evaluate(() => {
+      void navigator.locks.request('doyen-demo/server', () => new Promise(() => undefined));
+    });
+
+    await page.clock.install();
+    await page.goto('demo/election.html');
+    await page.clock.fastForward(30_000);
+    await expect(page.getByRole('main')).toHaveText(/does not respond.*npm start/);
   });
 });
 

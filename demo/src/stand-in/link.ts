@@ -21,7 +21,8 @@ export function getLink(): Promise<Link> {
 }
 
 /** A client's connection to one run of the server. */
-export class Link {
+class Link {
+  readonly serverId: string;
   /** Resolves when the server has died, which closes every stream. */
   readonly lost: Promise<void>;
   readonly #channel: BroadcastChannel;
@@ -29,6 +30,7 @@ export class Link {
   #lastStreamId = 0;
 
   constructor(channel: BroadcastChannel, serverId: string) {
+    this.serverId = serverId;
     this.#channel = channel;
     channel.onmessage = ({ data }) => this.#receive(data);
     this.lost = lockReleased(serverId).then(() => this.#end());
