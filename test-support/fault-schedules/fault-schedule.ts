@@ -230,7 +230,7 @@ class ScheduleBuilder {
   }
 
   throttle(): void {
-    this.#addCommand('throttle', () => this.#pick(['0', '1000', '1000', '60000']));
+    this.#addCommand('throttle', () => this.#throttling(this.#pick([0, 1000, 1000, 60_000])));
   }
 
   clock(): void {
@@ -338,7 +338,7 @@ class ScheduleBuilder {
       ['hide', 60_000],
       ['show', 0],
     ] as const);
-    this.lines.push(`${verb} ${id}`, `throttle ${id} ${intervalMs}`);
+    this.lines.push(`${verb} ${id}`, `throttle ${id} ${this.#throttling(intervalMs)}`);
   }
 
   counter(): void {
@@ -407,6 +407,11 @@ class ScheduleBuilder {
   #addCommand(verb: string, what: () => string): void {
     const fitting = this.#in('up');
     if (fitting.length > 0) this.lines.push(`${verb} ${this.#pick(fitting)} ${what()}`);
+  }
+
+  /** About half of all throttled pages have a timer worker. */
+  #throttling(intervalMs: number): string {
+    return this.lines.length % 2 === 0 ? `${intervalMs} worker` : `${intervalMs}`;
   }
 
   #in(condition: NodeCondition): string[] {

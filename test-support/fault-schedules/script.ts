@@ -89,7 +89,12 @@ const COMMANDS = new Map<string, Command>([
   ['proof', (sim, [id = '']) => sim.proof(id)],
   ['hint', hint],
   ['tiebreaker', toAwake(setTiebreaker)],
-  ['throttle', toRunning((sim, id, [ms]) => sim.throttle(id, Number(ms)))],
+  [
+    'throttle',
+    toRunning((sim, id, [ms, worker]) =>
+      sim.throttle(id, Number(ms), { hasTimerWorker: worker === 'worker' }),
+    ),
+  ],
   ['clock', toRunning((sim, id, _, values) => sim.clock(id, clockOptions(values)))],
   [
     'cut',

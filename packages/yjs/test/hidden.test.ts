@@ -49,7 +49,7 @@ async function startHidden(nodes: number, createWorker = startWorker): Promise<P
   await cluster.sim.run(MINUTE_MS + 1 - cluster.sim.now);
   for (const { id } of cluster.running) {
     cluster.sim.hide(id);
-    cluster.sim.throttle(id, MINUTE_MS);
+    cluster.sim.throttle(id, MINUTE_MS, { hasTimerWorker: true });
   }
   return cluster;
 }

@@ -1,4 +1,5 @@
 import type { Clock } from '../base/clock.ts';
+import type { FaultCode } from '../base/fault.ts';
 import type { Journal } from '../base/journal.ts';
 import type { Lifecycle } from '../base/link.ts';
 
@@ -19,4 +20,6 @@ export interface Platform extends Clock {
   random(): number;
   /** Reports page lifecycle events until `signal` aborts. Each platform serves one node. */
   watchLifecycle(listener: (kind: Lifecycle) => void, signal: AbortSignal): void;
+  /** Set by the engine to receive non-fatal problems. */
+  onfault?: (code: FaultCode, message: string) => void;
 }

@@ -2,15 +2,16 @@ import { MAX_TIMER_MS } from '../base/clock.ts';
 import type { Lifecycle } from '../base/link.ts';
 import { nextTask } from './next-task.ts';
 import { isPageHidden, watchPage } from './page-lifecycle.ts';
+import { noticingPauses } from './pauses.ts';
 import type { Platform } from './platform.ts';
 import { WorkerTimer } from './worker-timer.ts';
 
 /** The platform for a page, a worker or a Node.js process. */
 export function systemPlatform(): Platform {
   let notify: (kind: Lifecycle) => void = () => undefined;
-  const timers = new WorkerTimer();
+  const timers = new WorkerTimer((message) => platform.onfault?.('no-worker-timers', message));
 
-  return {
+  const platform: Platform = {
     now: sleepAwareClock(
       () => performance.now(),
       () => Date.now(),
@@ -24,13 +25,15 @@ export function systemPlatform(): Platform {
       const id = setTimeout(callback, Math.min(Math.ceil(delayMs), MAX_TIMER_MS));
       return () => clearTimeout(id);
     },
-    alarm: (callback, delayMs) => timers.set(callback, delayMs),
+    alarm: (callback, delayMs) => timers.set(noticingPauses(callback, delayMs), delayMs),
     watchLifecycle: (listener, signal) => {
       notify = listener;
       signal.addEventListener('abort', () => timers.close());
       watchLifecycle(listener, signal);
     },
   };
+
+  return platform;
 }
 
 /**

@@ -53,7 +53,6 @@ export function faults(transport: Transport): FaultyTransport {
 }
 
 class Faulty implements FaultyTransport, TransportHandler {
-  readonly timer?: NonNullable<Transport['timer']>;
   readonly redeliver?: NonNullable<Transport['redeliver']>;
   readonly #inner: Transport;
   #handler: TransportHandler | null = null;
@@ -68,7 +67,6 @@ class Faulty implements FaultyTransport, TransportHandler {
 
   constructor(inner: Transport) {
     this.#inner = inner;
-    if (inner.timer) this.timer = inner.timer.bind(inner);
     if (inner.redeliver) this.redeliver = inner.redeliver;
   }
 

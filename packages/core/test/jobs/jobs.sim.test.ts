@@ -441,7 +441,7 @@ describe('a lone member', () => {
     const term = await new Promise<Term>((resolve) => void leadership.lead(resolve));
     const { sleep } = term;
     sim.hide('n1');
-    sim.throttle('n1', MINUTE);
+    sim.throttle('n1', MINUTE, { hasTimerWorker: true });
     const slept = outcomeOf(sleep(1500));
     expect(await sim.runUntil(() => slept.value === 'done')).toBeCloseTo(1500, -1);
     await expect(sleep(-1)).rejects.toThrow('sleep(): ms must be 0 or more milliseconds, got -1');

@@ -7,7 +7,7 @@ const SECONDS = 60;
 it.each([8, 16])('M13b: an idle follower in a cluster of %d sets few timers', async (nodes) => {
   const sim = await settled({ nodes });
   await sim.run(10_000);
-  const spies = others(sim, 'n1').map((id) => vi.spyOn(sim.node(id).engine.platform, 'timer'));
+  const spies = others(sim, 'n1').map((id) => vi.spyOn(sim.node(id).engine.platform, 'alarm'));
   await sim.run(10_000);
   const perSecond = spies.flatMap(({ mock }) => mock.calls).length / spies.length / 10;
   // One for the tick, one for its timeout, and sometimes one for an awaited beat.

@@ -72,6 +72,18 @@ describe('SimPlatform', () => {
     expect(fired.log.at(-1)).toBe('free@3200');
   });
 
+  it.each([
+    [false, 'alarm@1000'],
+    [true, 'alarm@100'],
+  ])('B3: throttles alarms unless there is a timer worker (%s)', (hasTimerWorker, expected) => {
+    const { harness, platform, fired } = watched();
+    platform.throttle(1000, { hasTimerWorker });
+    platform.alarm(fired('alarm'), 100);
+    platform.timer(fired('timer'), 100);
+    harness.run(2000);
+    expect(fired.log).toEqual([expected, 'timer@1000']);
+  });
+
   it('applies a clock rate change to the monotonic clock and pending timers', () => {
     const { harness, platform, fired } = watched();
     platform.timer(fired('timer'), 100);

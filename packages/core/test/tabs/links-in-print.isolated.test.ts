@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { systemPlatform } from '../../src/platform/system-platform.ts';
 import type { BroadcastChannelOptions, Lane } from '../../src/transport/index.ts';
 import { type Actor, elapse, startActor, turns } from './link-actor.ts';
 import { VirtualLocks } from './virtual-locks.ts';
@@ -86,20 +87,31 @@ describe('links to a page in print()', () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
-  it('B1h: without locks, a page announces itself again when its timer is late', async () => {
-    const one = startPrinter('a', { locks: null });
-    await elapse(300);
-    one.transport.timer?.(() => undefined, 500);
+  it.each([
+    ['with', {}],
+    ['without', { locks: null }],
+  ])('B1h: %s locks, a page announces itself again when its alarm is late', async (_, options) => {
+    const one = startPrinter('a', options);
+    await elapse(5_000);
     one.page.isPrinting = true;
-    const two = start('b', { locks: null });
-    await elapse(300);
+    const two = start('b', options);
+    await turns();
+    // After this long, a newcomer that has locks dials less than once a minute.
+    vi.advanceTimersByTime(3_600_000);
+    await turns();
     expect(linkCounts(one, two)).toEqual([0, 0]);
 
+    systemPlatform().alarm(() => undefined, 100);
     one.page.isPrinting = false;
-    const resumedAt = performance.now() + 4_000;
-    vi.spyOn(performance, 'now').mockReturnValue(resumedAt);
+    vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 4_000);
     await elapse(300);
     expect(linkCounts(one, two)).toEqual([1, 1]);
+  });
+
+  it('B1h, M26: noticing a pause takes no timer of its own', async () => {
+    start('a', { locks: null });
+    await elapse(5_000);
+    expect(vi.getTimerCount()).toBe(0);
   });
 
   it('B1h: without locks, a newcomer meets a page whose pause is too short to notice', async () => {

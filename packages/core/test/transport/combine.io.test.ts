@@ -119,14 +119,6 @@ describe('combine', () => {
     expect(recorder.of('lifecycle').map(({ kind }) => kind)).toEqual(['freeze']);
   });
 
-  it('B3: provides a timer only if one of its transports does', async () => {
-    const [one, two] = [new Puppet(), broadcastChannel({ name: 'timed', locks: null })];
-    const { timer } = combine(one, two);
-    await new Promise<void>((resolve) => timer?.(resolve, 1));
-    expect(timer).toBeDefined();
-    expect(combine(one, new Puppet()).timer).toBeUndefined();
-  });
-
   it('when one cannot start, the others are closed and its error is thrown', () => {
     const [one, two, three] = [new Puppet(), new Puppet(), new Puppet()];
     const failure = new Error('no');

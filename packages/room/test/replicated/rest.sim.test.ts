@@ -52,10 +52,13 @@ async function timeOf(sim: Simulation, act: () => Promise<unknown>): Promise<num
 describe('a quiet room', () => {
   it('M26: runs no timers but those of the keepalive, in pages, siblings and the server', async () => {
     const { sim, statuses, bob } = await restedRoom({ morePages: ['ada/2', 'ada/3'] });
-    const timers = sim.ids.map((id) => vi.spyOn(sim.node(id).engine.platform, 'timer'));
+    const timers = sim.ids.map((id) =>
+      (['timer', 'alarm'] as const).map((kind) => vi.spyOn(sim.node(id).engine.platform, kind)),
+    );
     await sim.run(600_000);
     // For each of its 30 keepalives, a page sets three timers, and the server sets one.
-    expect(Math.max(...timers.map(({ mock }) => mock.calls.length))).toBeLessThanOrEqual(5 * 30);
+    const counts = timers.map((spies) => spies.flatMap(({ mock }) => mock.calls).length);
+    expect(Math.max(...counts)).toBeLessThanOrEqual(5 * 30);
     expect([...statuses]).toEqual(['connected']);
     expect(bob.online).toEqual(['ada', 'bob', 'cat']);
   });

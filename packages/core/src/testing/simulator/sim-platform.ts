@@ -15,6 +15,11 @@ export interface SimPlatformParts {
   readonly ran: () => void;
 }
 
+interface ThrottleOptions {
+  readonly phaseMs?: number;
+  readonly hasTimerWorker?: boolean;
+}
+
 /**
  * The computer or page that runs one node instance, with its clocks and timers. Events are queued
  * while it is paused.
@@ -36,6 +41,7 @@ export class SimPlatform implements Platform {
   #releasingCount = 0;
   #throttleMs = 0;
   #phaseMs = 0;
+  #hasTimerWorker = false;
 
   constructor(parts: SimPlatformParts) {
     this.#ran = parts.ran;
@@ -64,18 +70,18 @@ export class SimPlatform implements Platform {
   }
 
   timer(callback: () => void, delayMs: number): () => void {
-    return this.#start(callback, delayMs, true);
+    return this.#start(callback, delayMs, 'timer');
   }
 
   alarm(callback: () => void, delayMs: number): () => void {
-    return this.#start(callback, delayMs, false);
+    return this.#start(callback, delayMs, 'alarm');
   }
 
-  #start(callback: () => void, delayMs: number, isThrottled: boolean): () => void {
+  #start(callback: () => void, delayMs: number, kind: Timer['kind']): () => void {
     if (this.#condition === 'stopped') return () => undefined;
     // Platform timers count whole milliseconds and never fire in the same task.
     const due = this.clock.now() + Math.max(1, Math.ceil(delayMs));
-    const timer: Timer = { due, callback, isThrottled, task: null };
+    const timer: Timer = { due, callback, kind, task: null };
     this.#timers.add(timer);
     this.#set(timer);
     return () => this.#clear(timer);
@@ -150,9 +156,13 @@ export class SimPlatform implements Platform {
   }
 
   /** Aligns timers to multiples of `intervalMs`. Pass 0 to stop throttling. */
-  throttle(intervalMs: number, phaseMs = 0): void {
+  throttle(
+    intervalMs: number,
+    { phaseMs = 0, hasTimerWorker = false }: ThrottleOptions = {},
+  ): void {
     this.#throttleMs = intervalMs;
     this.#phaseMs = phaseMs;
+    this.#hasTimerWorker = hasTimerWorker;
     this.#resetTimers();
   }
 
@@ -173,7 +183,8 @@ export class SimPlatform implements Platform {
   #set(timer: Timer): void {
     if (timer.task !== null) timer.task.cancelled = true;
     const at = Math.max(this.clock.virtualAt(timer.due), this.#scheduler.now);
-    const firesAt = timer.isThrottled ? this.#onGrid(at) : at;
+    const isOnTime = timer.kind === 'alarm' && this.#hasTimerWorker;
+    const firesAt = isOnTime ? at : this.#onGrid(at);
     timer.task = this.#scheduler.schedule(firesAt, () => this.#fire(timer));
   }
 
@@ -206,7 +217,7 @@ interface Timer {
   /** In the process's own monotonic time. */
   readonly due: number;
   readonly callback: () => void;
-  readonly isThrottled: boolean;
+  readonly kind: 'timer' | 'alarm';
   task: Task | null;
 }
 

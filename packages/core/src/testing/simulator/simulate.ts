@@ -298,17 +298,20 @@ export class Simulation {
   /**
    * Aligns a node's timers to multiples of `intervalMs`, as in a hidden tab. Pass 0 to stop.
    * Throttled nodes wake together, like tabs in one browser, unless `phaseMs` offsets them.
+   *
+   * By default this is the worst case, a page whose timer worker is blocked. With
+   * `hasTimerWorker`, heartbeats, `sleep()` and `call.after()` stay on time, as in most pages.
    */
   throttle(
     id: string,
     intervalMs: number,
-    { phaseMs = 0 }: { readonly phaseMs?: number } = {},
+    options: { readonly phaseMs?: number; readonly hasTimerWorker?: boolean } = {},
   ): void {
     const { platform } = this.#upProcess(id);
     checkNumber('intervalMs', intervalMs, 0, Number.MAX_SAFE_INTEGER);
-    checkNumber('phaseMs', phaseMs, 0, Number.MAX_SAFE_INTEGER);
-    this.#act(`throttle ${id} ${intervalMs}`);
-    platform.throttle(intervalMs, phaseMs);
+    checkNumber('phaseMs', options.phaseMs ?? 0, 0, Number.MAX_SAFE_INTEGER);
+    this.#act(`throttle ${id} ${intervalMs}${options.hasTimerWorker ? ' worker' : ''}`);
+    platform.throttle(intervalMs, options);
   }
 
   /**

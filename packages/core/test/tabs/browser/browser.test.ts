@@ -155,22 +155,16 @@ describe('tabs in Chromium', () => {
       // Playwright never hides or throttles a page, so fake the visibility state. When a worker is
       // available, also stub setTimeout so that it never fires.
       const seen = await tab.evaluate(async (isPlain) => {
-        Object.defineProperty(document, 'visibilityState', { value: 'hidden' });
         const reported: string[] = [];
-        const transport = page.broadcastChannel();
-        const handler = {
-          fault: (code: string) => reported.push(code),
-          discovery: () => undefined,
-        };
-        const { signal } = new AbortController();
-        const options = { cluster: 'timers', id: 'a', instance: 'a', signal };
-        transport.start(handler as unknown as Parameters<typeof transport.start>[0], options);
+        const node = await page.join({ cluster: 'timers', transport: page.broadcastChannel() });
+        node.addEventListener('fault', ({ code }) => reported.push(code));
+        Object.defineProperty(document, 'visibilityState', { value: 'hidden' });
         const plain = globalThis.setTimeout;
         if (!isPlain) Object.assign(globalThis, { setTimeout: () => 0 });
-        await new Promise<void>((resolve) => transport.timer(resolve, 20));
+        await new Promise<void>((resolve) => node.engine.platform.alarm(resolve, 20));
         Object.assign(globalThis, { setTimeout: plain });
         if (isPlain) await new Promise((resolve) => setTimeout(resolve, 100));
-        await transport.close();
+        await node.leave();
         return reported;
       }, faults.length > 0);
       expect(seen).toEqual(faults);
