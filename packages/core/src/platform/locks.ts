@@ -1,4 +1,5 @@
 import { withResolvers } from '../base/promise.ts';
+import { setDeadline } from '../base/within.ts';
 
 /** The subset of the Web Locks API that Doyen uses. */
 export type Locks = Pick<LockManager, 'request' | 'query'>;
@@ -73,14 +74,7 @@ export async function hold(
   const { promise: granted, resolve: grant, reject: refuse } = withResolvers<() => void>();
 
   const patience = new AbortController();
-  // After a long task, an overdue timer can fire before the grant that has been waiting behind it.
-  // With a series of timers, the long task uses up only one of them.
-  let timer: ReturnType<typeof setTimeout> | undefined;
-  const wait = (slices: number): void => {
-    if (slices === 0) patience.abort();
-    else timer = setTimeout(() => wait(slices - 1), waitMs / WAIT_SLICES);
-  };
-  wait(WAIT_SLICES);
+  const cancelDeadline = setDeadline(() => patience.abort(), waitMs);
 
   const { promise: released, resolve: release } = withResolvers<void>();
   let isHeld = false;
@@ -95,7 +89,7 @@ export async function hold(
   try {
     return await granted;
   } finally {
-    clearTimeout(timer);
+    cancelDeadline();
   }
 }
 
@@ -119,6 +113,5 @@ export function whenFree(locks: Locks, name: string, signal: AbortSignal, free: 
 
 /** These locks are uncontended, so they are normally granted within milliseconds. */
 const GRANT_MS = 1_000;
-const WAIT_SLICES = 4;
 /** A page may print several documents in a row. */
 const MAX_REQUEST_ATTEMPTS = 10;

@@ -113,6 +113,24 @@ describe.each(MODES)('a job (%s)', (mode) => {
     ]);
   });
 
+  it('B11: is not failed by its own pause while its fence is opening', async () => {
+    const { sim, running, lead, faults } = await start(mode);
+    // Nobody else may lead, so the term outlasts the pause.
+    for (const id of ['n2', 'n3']) sim.node(id).leadership.setCandidacy(false);
+    await sim.run(1000);
+    const open = vi.fn(async () => {
+      await sim.sleep(50, { node: 'n1' });
+      await sim.sleep(50, { node: 'n1' });
+    });
+    lead('n1', { fences: [{ open }] });
+    await sim.runUntil(() => open.mock.calls.length > 0);
+    sim.pause('n1');
+    await sim.run(15_000);
+    sim.resume('n1');
+    await sim.runUntil(() => running.has('n1'));
+    expect(faults('n1').filter(({ reason }) => reason?.includes('did not open'))).toEqual([]);
+  });
+
   it('J2: goes to the only member that wants it, and follows cancellations', async () => {
     const { sim, running, lead, handovers } = await start(mode);
     const third = lead('n3');

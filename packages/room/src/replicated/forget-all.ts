@@ -1,4 +1,4 @@
-import { DoyenError, systemPlatform } from '@doyen/core/internal';
+import { DoyenError, SYSTEM_CLOCK } from '@doyen/core/internal';
 import { browserJournals, findStoredCopies } from './runtime/copies/browser.ts';
 import { CopiesIndex } from './runtime/copies/journal-index.ts';
 
@@ -23,7 +23,7 @@ import { CopiesIndex } from './runtime/copies/journal-index.ts';
 export async function forgetAll(): Promise<void> {
   if (!('indexedDB' in globalThis)) return;
 
-  const clock = systemPlatform();
+  const clock = { ...SYSTEM_CLOCK, wallNow: () => Date.now() };
   try {
     const deletions = [...(await findStoredCopies(clock))].map(([prefix, keys]) => {
       const device = { open: browserJournals(prefix), clock };

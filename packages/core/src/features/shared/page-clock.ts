@@ -5,7 +5,7 @@ export type PageClock = Pick<Clock, 'alarm' | 'now'> & { wallNow(): number; rand
 
 /** A listener starts before there is a node whose clock it could use, and can outlive that node. */
 export const PAGE_CLOCK: PageClock = {
-  alarm: (callback, delayMs) => SYSTEM_CLOCK.timer(callback, delayMs),
+  alarm: (callback, delayMs) => SYSTEM_CLOCK.alarm(callback, delayMs),
   now: () => SYSTEM_CLOCK.now(),
   wallNow: () => Date.now(),
   random: () => Math.random(),

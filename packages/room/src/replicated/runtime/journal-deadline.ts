@@ -1,4 +1,4 @@
-import type { Clock } from '@doyen/core/internal';
+import type { DeadlineClock } from '@doyen/core/internal';
 import { awaitJournal } from './copies/turns.ts';
 
 /**
@@ -6,12 +6,12 @@ import { awaitJournal } from './copies/turns.ts';
  * fixed one, storage that is merely slow would never get to finish anything.
  */
 export class JournalDeadline {
-  readonly #clock: Pick<Clock, 'now' | 'timer'>;
+  readonly #clock: DeadlineClock;
   #extendedMs = FIRST_TIMEOUT_MS;
   /** A minute after the last slow operation, the limit returns to its first value. */
   #extendedUntil = -Infinity;
 
-  constructor(clock: Pick<Clock, 'now' | 'timer'>) {
+  constructor(clock: DeadlineClock) {
     this.#clock = clock;
   }
 

@@ -1,5 +1,6 @@
 import { abortable } from '../../../base/promise.ts';
 import { formatDuration, formatValue } from '../../../base/validation.ts';
+import { setDeadline } from '../../../base/within.ts';
 import type { LeadTerm } from '../../../node/term.ts';
 import type { Context } from '../context.ts';
 import { methodsOf } from '../delegate.ts';
@@ -19,10 +20,11 @@ export async function runFactory(
 ): Promise<Methods> {
   // Whoever has raised the deadline expects the factory to take longer.
   const slowMs = Math.max(SLOW_MS, SLOW_SHARE * openTimeoutMs);
-  const cancelWarning = engine.platform.timer(() => {
+  const warn = (): void => {
     const message = `The factory of service ${formatValue(name)} has not resolved after ${formatDuration(slowMs)}. Calls are waiting for it.`;
     fault('service-slow', message);
-  }, slowMs);
+  };
+  const cancelWarning = setDeadline(warn, slowMs, engine.platform);
 
   try {
     // The result is examined even if the wait is over by then, because it may be a cleanup
