@@ -89,6 +89,14 @@ describe.each(ENGINES)('delivery over the %s engine', (engine) => {
     },
   );
 
+  it('L13: a blocked caller loses its scope as quickly if the leader is hidden', async () => {
+    const { sim, scopes } = await beginTransaction(2000);
+    sim.throttle('n1', 60_000, { hasTimerWorker: true });
+    sim.pause('n3');
+    await sim.run(22_000);
+    expect(scopes[0]?.signal.aborted).toBe(true);
+  });
+
   it('L13: a slow caller keeps its scope across short pauses, and probes end with it', async () => {
     const { sim, transaction } = await beginTransaction(90_000);
     for (let count = 0; count < 5; count++) {

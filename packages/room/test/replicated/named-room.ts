@@ -52,7 +52,7 @@ export function namedRoom(options: NamedRoomOptions = {}) {
     const disk = (hasCopy && disks[user]) || new MemoryJournals();
     disks[user] = disk;
     const delay = () =>
-      new Promise<void>((end) => node.engine.platform.timer(end, diskMs[user] ?? 1));
+      new Promise<void>((end) => node.engine.platform.alarm(end, diskMs[user] ?? 1));
     const journal = (key: string) => disk.open(key, (_, operation) => delay().then(operation));
     Object.defineProperty(node.engine, 'topology', { value: { ...node.engine.topology, journal } });
     const state = replicated(node, 'list', [] as string[], {

@@ -210,3 +210,11 @@ test('R10: a timer that keeps rescheduling itself does not starve calls', async 
   const withinMs = 10 + 2 * DISK_MS[1];
   expect(await drive(sim, app('n1').actions.tick(), withinMs)).toBeGreaterThan(10);
 });
+
+test('B3: a timer is on time while the leader is hidden, and no message wakes it', async () => {
+  const { sim, list, leader } = await room('devices', { nodes: 1 });
+  sim.hide(leader);
+  sim.throttle(leader, 60_000, { hasTimerWorker: true });
+  await drive(sim, list(leader).actions.addLater({ item: 'due', ms: 2000 }));
+  expect(await sim.runUntil(() => list(leader).value.length > 0)).toBeLessThan(2100);
+});
