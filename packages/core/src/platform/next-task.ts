@@ -1,8 +1,5 @@
-/**
- * The channels whose message has yet to arrive. While a page is in the back/forward cache, Chromium
- * would otherwise garbage-collect the sending port with its message, and the task would never run.
- */
-const pendingChannels = new Set<MessageChannel>();
+import { setDeadline } from '../base/within.ts';
+import { isBrowser } from './runtime.ts';
 
 /** Runs `callback` in a later task. Unlike a timer, a message is not throttled in hidden pages. */
 export function nextTask(callback: () => void): void {
@@ -14,11 +11,33 @@ export function nextTask(callback: () => void): void {
   }
 
   const channel = new MessageChannel();
-  pendingChannels.add(channel);
-  channel.port1.onmessage = () => {
-    pendingChannels.delete(channel);
+  postTask(channel, () => {
     channel.port1.close();
     callback();
+  });
+}
+
+/**
+ * Sends a message over `channel`, and calls `callback` once it has arrived or is lost (B12).
+ *
+ * WebKit silences every port when its network process ends, as iOS makes it do in the background.
+ * Chromium garbage-collects the sending port of a page in the back/forward cache. Whatever waited
+ * for the task, such as a room's loop, would then never run again.
+ *
+ * @internal A Worker's types have no `MessageChannel`.
+ */
+export function postTask(channel: MessageChannel, callback: (isLost: boolean) => void): void {
+  const run = (isLost: boolean): void => {
+    cancelDeadline?.();
+    channel.port1.onmessage = null;
+    callback(isLost);
   };
+
+  // Only browsers lose messages. Elsewhere, the timer would show in an application's unit tests.
+  const cancelDeadline = isBrowser() ? setDeadline(() => run(true), LOST_MS) : undefined;
+  channel.port1.onmessage = () => run(false);
   channel.port2.postMessage(null);
 }
+
+/** A message takes about a millisecond. If every one is lost, a call takes several of these. */
+const LOST_MS = 200;
