@@ -1,7 +1,13 @@
 import { DoyenError } from '../base/error.ts';
 import type { Journal } from '../base/journal.ts';
 import { EvictionError } from './eviction-error.ts';
-import { deleteDatabase, openDatabase, untilCommitted } from './indexed-db.ts';
+import {
+  type AnyRequest,
+  deleteDatabase,
+  openDatabase,
+  untilCommitted,
+  untilSucceeded,
+} from './indexed-db.ts';
 
 // A Worker that imports `defineRoom()` loads these published types without the DOM's, so they must
 // not name any of IndexedDB's.
@@ -113,7 +119,7 @@ class IndexedDbJournal implements Journal {
     return database;
   }
 
-  async #transact<const Requests extends readonly Pick<IDBRequest, 'error'>[]>(
+  async #transact<const Requests extends readonly AnyRequest[]>(
     mode: IDBTransactionMode,
     issue: (store: IDBObjectStore) => Requests,
   ): Promise<Requests> {
@@ -138,8 +144,7 @@ class IndexedDbJournal implements Journal {
       throw error;
     }
 
-    // A request can fail too late to abort a transaction that was committed explicitly.
-    for (const { error } of requests) if (error) throw error;
+    for (const request of requests) await untilSucceeded(request);
     return requests;
   }
 }
