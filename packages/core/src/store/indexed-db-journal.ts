@@ -1,5 +1,6 @@
 import { DoyenError } from '../base/error.ts';
 import type { Journal } from '../base/journal.ts';
+import { requireIndexedDb } from '../platform/runtime.ts';
 import { EvictionError } from './eviction-error.ts';
 import {
   type AnyRequest,
@@ -26,7 +27,7 @@ export interface IndexedDbJournalOptions {
 export function indexedDbJournal(key: string, options?: IndexedDbJournalOptions): Journal {
   return new IndexedDbJournal(key, {
     prefix: DEFAULT_PREFIX,
-    getFactory: () => indexedDB,
+    getFactory: requireIndexedDb,
     durability: 'strict',
     ...options,
   });

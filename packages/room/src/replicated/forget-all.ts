@@ -1,4 +1,4 @@
-import { DoyenError, SYSTEM_CLOCK } from '@doyen/core/internal';
+import { DoyenError, hasIndexedDb, SYSTEM_CLOCK } from '@doyen/core/internal';
 import { browserJournals, findStoredCopies } from './runtime/copies/browser.ts';
 import { CopiesIndex } from './runtime/copies/journal-index.ts';
 
@@ -21,7 +21,7 @@ import { CopiesIndex } from './runtime/copies/journal-index.ts';
  * location.replace('/login');
  */
 export async function forgetAll(): Promise<void> {
-  if (!('indexedDB' in globalThis)) return;
+  if (!hasIndexedDb()) return;
 
   const clock = { ...SYSTEM_CLOCK, wallNow: () => Date.now() };
   try {

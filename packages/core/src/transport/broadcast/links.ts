@@ -190,7 +190,7 @@ export class Links implements LinkOwner {
     }
 
     if (!this.isHeld) {
-      const message = `${NO_LOCKS} ${isBrowser() ? USE_HTTPS : LEAVE_FIRST} ${this.#problem}`;
+      const message = `${NO_LOCKS} ${adviceWithoutLocks()} ${this.#problem}`;
       this.handler.fault('no-web-locks', message.trim());
     }
     this.#settle();
@@ -261,10 +261,15 @@ function instanceOf(seat: string): string {
   return seat.slice(0, seat.lastIndexOf('/'));
 }
 
+function adviceWithoutLocks(): string {
+  if (!isBrowser()) return 'Call leave() before a thread exits.';
+  return globalThis.isSecureContext
+    ? 'The browser withholds them, as in Lockdown Mode or when it blocks storage.'
+    : 'Serve the page over HTTPS or from localhost.';
+}
+
 const NO_LOCKS =
   'broadcastChannel(): Web Locks are unavailable, so detecting a crash takes seconds.';
-const USE_HTTPS = 'Serve the page over HTTPS or from localhost.';
-const LEAVE_FIRST = 'Call leave() before a thread exits.';
 
 /** Even hidden tabs reply within milliseconds. The rest is margin for busy ones. */
 const ANSWER_MS = 200;
