@@ -28,7 +28,8 @@
  *
  * Storage:
  * - `storage-failed`: a store or IndexedDB threw or timed out, and is retried. Check the `cause` if
- *   it persists, because a node can neither vote nor start a term while its `store` fails.
+ *   it persists, because a node can neither vote nor start a term while its `store` fails. A
+ *   page that cannot store its room's `user` keeps a temporary one until it reloads.
  * - `storage-corrupt`: stored data is unreadable. If it is the node's own record, the node fails.
  *   Inspect it, then join again with an empty store.
  * - `storage-conflict`: another node wrote the same record, so this one fails. Run only one node
@@ -58,7 +59,7 @@
  *
  * Browser:
  * - `no-web-locks`: Web Locks are unavailable, so failover after a crash takes seconds. Serve the
- *   page over HTTPS. In Node, where this is expected, call `leave()` before a thread exits.
+ *   page over HTTPS, if it is not. In Node, where this is expected, call `leave()` before a thread exits.
  * - `no-worker-timers`: the timer worker was blocked, so hidden pages are throttled. Allow
  *   `worker-src blob:` and the Trusted Types policy `doyen`, or call `setTimerWorker()`.
  *

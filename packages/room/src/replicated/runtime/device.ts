@@ -1,13 +1,14 @@
-import {
-  type FeatureHost,
-  shortHash,
-  storedBrowserKey,
-  TIMED_OUT,
-  within,
-} from '@doyen/core/internal';
+import { type FeatureHost, isBrowser, shortHash, storedBrowserKey } from '@doyen/core/internal';
+import { awaitJournal } from './copies/turns.ts';
+
+export interface DeviceIdentity {
+  readonly id: string;
+  /** Set if storage has failed in a browser, so that `id` lasts only as long as this page. */
+  readonly failure?: { readonly cause: unknown };
+}
 
 /**
- * Returns an id that the pages of one browser share, and that outlives them (R16). Outside
+ * Finds an id that the pages of one browser share, and that outlives them (R16). Outside
  * browsers, a node with a store is identified by its `id`, and any other node is a device of its
  * own.
  */
@@ -16,19 +17,22 @@ export async function identifyDevice({
   cluster,
   id,
   instance,
-}: FeatureHost): Promise<string> {
+}: FeatureHost): Promise<DeviceIdentity> {
   const { topology, platform } = engine;
-  if (topology.device !== undefined) return topology.device;
+  if (topology.device !== undefined) return { id: topology.device };
 
-  // Without the key, the fallback below identifies the device.
-  const reading = storedBrowserKey().catch(() => null);
-  const key = await within(BROWSER_KEY_MS, reading, { clock: platform });
-  // The key itself would let peers recognize this browser in other clusters.
-  if (key !== null && key !== TIMED_OUT) return shortHash(`${cluster}\n${key}`);
-
-  return topology.kind === 'quorum' || (topology.kind === 'devices' && topology.hasStore)
-    ? id
-    : instance;
+  try {
+    const key = await awaitJournal(BROWSER_KEY_MS, storedBrowserKey(), platform);
+    // The key itself would let peers recognize this browser in other clusters.
+    return { id: shortHash(`${cluster}\n${key}`) };
+  } catch (error) {
+    const hasStore =
+      topology.kind === 'quorum' || (topology.kind === 'devices' && topology.hasStore);
+    if (hasStore) return { id };
+    if (!isBrowser()) return { id: instance };
+    // The browser's own error says more than one about `browserKey()`, which nobody has called.
+    return { id: instance, failure: { cause: Object(error).cause ?? error } };
+  }
 }
 
 /** IndexedDB can stall, and the state works without it. */

@@ -15,7 +15,7 @@ import {
   REPLICATION_CHANNEL,
 } from '@doyen/core/internal';
 import type { Definition } from '../protocol/definition.ts';
-import { identifyDevice } from './device.ts';
+import { type DeviceIdentity, identifyDevice } from './device.ts';
 import { ReplicaDriver } from './driver.ts';
 import { decodePacket, sendPacket } from './network.ts';
 
@@ -31,7 +31,7 @@ class Registry implements Feature {
   readonly #node: FeatureHost;
   readonly #drivers = new Map<string, ReplicaDriver>();
   readonly #departed = new Map<string, Member>();
-  readonly #device: Promise<string>;
+  readonly #device: Promise<DeviceIdentity>;
 
   constructor(node: FeatureHost) {
     this.#node = node;
