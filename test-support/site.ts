@@ -57,7 +57,7 @@ export class Site {
     return `${this.origin.replace('http', 'ws')}/v1`;
   }
 
-  /** The same site under a host name that is not a secure context. Needs `launchHeadless()`. */
+  /** The same site under a host name that is not a secure context. Needs `INSECURE_HOST`. */
   get insecureOrigin(): string {
     return `http://insecure.test:${new URL(this.origin).port}`;
   }

@@ -14,11 +14,11 @@ async function submit(page: Page, label: string, text: string): Promise<void> {
 }
 
 test('a round of poker survives an outage, its host and a reload of everyone, and is accessible', async ({
-  browser,
+  profiles,
   demo,
   room,
 }) => {
-  const contexts = [await browser.newContext(), await browser.newContext()] as const;
+  const contexts = [await profiles.newContext(), await profiles.newContext()] as const;
   const errors: Error[] = [];
   for (const context of contexts) context.on('weberror', (event) => errors.push(event.error()));
   const [ada, bob] = [await contexts[0].newPage(), await contexts[1].newPage()];
@@ -71,8 +71,8 @@ test('a round of poker survives an outage, its host and a reload of everyone, an
   for (const context of contexts) await context.close();
 });
 
-test('a player is shown a call that a merge has rejected', async ({ browser, demo, room }) => {
-  const contexts = [await browser.newContext(), await browser.newContext()] as const;
+test('a player is shown a call that a merge has rejected', async ({ profiles, demo, room }) => {
+  const contexts = [await profiles.newContext(), await profiles.newContext()] as const;
   const visit = async (device: 0 | 1) => {
     const page = await contexts[device].newPage();
     await page.goto(`http://localhost:${demo.port}/poker.html#${room}`);
@@ -95,8 +95,8 @@ test('a player is shown a call that a merge has rejected', async ({ browser, dem
   for (const context of contexts) await context.close();
 });
 
-test('a guest is told to wait while the host is suspended', async ({ browser, demo, room }) => {
-  const [host, guest] = [await browser.newPage(), await browser.newPage()];
+test('a guest is told to wait while the host is suspended', async ({ profiles, demo, room }) => {
+  const [host, guest] = [await profiles.newPage(), await profiles.newPage()];
   await host.goto(`http://localhost:${demo.port}/poker.html#${room}`);
   await submit(host, 'Your name', 'Ada');
   await saved(host);

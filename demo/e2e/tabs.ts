@@ -1,4 +1,5 @@
 import { type BrowserContext, test as base, expect, type Page } from '@playwright/test';
+import { DiskProfiles } from '../../test-support/browsers/disk-profiles.ts';
 import { type DemoServer, startDemo } from '../server.mjs';
 import { type Leadership, Tab } from './tab.ts';
 
@@ -96,7 +97,13 @@ export async function split(tabs: readonly Tab[]): Promise<{ leader: Tab; others
   return { leader, others: tabs.filter((tab) => tab !== leader) };
 }
 
-export const test = base.extend<{ tabs: Tabs; room: string }, { demo: DemoServer }>({
+export interface Fixtures {
+  tabs: Tabs;
+  room: string;
+  profiles: DiskProfiles;
+}
+
+export const test = base.extend<Fixtures, { demo: DemoServer }>({
   demo: [
     // biome-ignore lint/correctness/noEmptyPattern: Playwright asks for a pattern here.
     async ({}, use) => {
@@ -109,6 +116,11 @@ export const test = base.extend<{ tabs: Tabs; room: string }, { demo: DemoServer
   // biome-ignore lint/correctness/noEmptyPattern: Playwright asks for a pattern here.
   room: async ({}, use, { testId, retry, repeatEachIndex }) => {
     await use(`${testId}.${retry}.${repeatEachIndex}`);
+  },
+  profiles: async ({ launchOptions }, use) => {
+    const profiles = new DiskProfiles(launchOptions);
+    await use(profiles);
+    await profiles.close();
   },
   tabs: async ({ browser, demo }, use, { testId }) => {
     const contexts: BrowserContext[] = [];

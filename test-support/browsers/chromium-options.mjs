@@ -10,6 +10,9 @@ export const PUBLIC_STUN_HOST = 'stun.cloudflare.com*';
 
 const RESOLVER_RULES = '--host-resolver-rules=';
 
+/** A flag that makes `insecure.test` resolve to loopback. */
+export const INSECURE_HOST = `${RESOLVER_RULES}MAP insecure.test 127.0.0.1, MAP localhost 127.0.0.1`;
+
 /**
  * Chromium honors only the last `--disable-features` flag, so this list repeats what Playwright
  * disables. The spare renderer and the omnibox popups are disabled because they cost as much CPU as

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { chromium, type Page } from 'playwright-core';
+import type { Page } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
-import { headlessOptions } from '../../../test-support/browsers/chromium-options.mjs';
+import { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
 import { PATIENTLY } from '../../common/tabs.ts';
 import { startPlatform } from '../platform.mjs';
 
@@ -12,7 +12,7 @@ const sees = (page: Page, text: string) =>
 
 it('D1, D2, D3: the cinema outlives its visitors and an outage, and admits only its users', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'doyen-edge-'));
-  const browser = await chromium.launch(headlessOptions());
+  const browser = new DiskProfiles();
   let edge = await startPlatform({ folder });
   onTestFinished(async () => {
     await Promise.all([edge.kill(), browser.close()]);

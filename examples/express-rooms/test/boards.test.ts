@@ -4,10 +4,10 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { type Browser, chromium, type Page, type WebSocketRoute } from 'playwright-core';
+import type { Page, WebSocketRoute } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFailed, onTestFinished } from 'vitest';
 import { startPostgres } from '../../../test-support/brokers/postgres.mjs';
-import { headlessOptions } from '../../../test-support/browsers/chromium-options.mjs';
+import { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
 import { root } from '../../../test-support/programs/workspace.mjs';
 import { PATIENTLY } from '../../common/tabs.ts';
 import { forgePresence, MALFORMED_PRESENCES, roomOf } from '../../react-flow/test/modified-page.ts';
@@ -21,9 +21,9 @@ const SLOW = { timeout: 300_000 };
 const DEV_SERVER = 'examples/express-rooms/start.mjs';
 const builtServer = await buildExample();
 
-let browser: Browser;
+let browser: DiskProfiles;
 beforeAll(async () => {
-  browser = await chromium.launch(headlessOptions());
+  browser = new DiskProfiles();
 });
 afterAll(() => browser?.close());
 

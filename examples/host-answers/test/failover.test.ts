@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { launchHeadless } from '../../../test-support/browsers/chromium-fixture.ts';
+import { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
 import { serve } from '../../common/serve.mjs';
 import { PATIENTLY } from '../../common/tabs.ts';
 import { attach, handle } from '../server.ts';
@@ -7,7 +7,7 @@ import { attach, handle } from '../server.ts';
 test('a new host gets the answer that the previous one was waiting for', async () => {
   const site = await serve('host-answers', { port: 0, attach, handle });
   onTestFinished(() => site.close());
-  const browser = await launchHeadless();
+  const browser = new DiskProfiles();
   onTestFinished(() => browser.close());
 
   // Each page has its own profile, so only WebRTC connects them.

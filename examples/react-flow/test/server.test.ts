@@ -1,10 +1,11 @@
 // The tests without a server are in demo/e2e/board.spec.ts.
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
-import { launchHeadless } from '../../../test-support/browsers/chromium-fixture.ts';
+import { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
 import { startWorkerd } from '../../../test-support/programs/workerd.mjs';
 import { openSite } from '../../../test-support/site.ts';
 import { PATIENTLY } from '../../common/tabs.ts';
@@ -25,7 +26,7 @@ it('with a server, a board is seeded once, and opens after its creator has left'
   const site = await openSite(new URL('./page.ts', import.meta.url), {
     esbuild: { jsx: 'automatic', loader: { '.css': 'empty' } },
   });
-  const browser = await launchHeadless();
+  const browser = new DiskProfiles();
   onTestFinished(async () => {
     await browser.close();
     await Promise.all([workerd.kill(), site.close()]);

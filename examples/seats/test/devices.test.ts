@@ -1,18 +1,18 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Browser, chromium, type Page } from 'playwright-core';
+import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { headlessOptions } from '../../../test-support/browsers/chromium-options.mjs';
+import { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
 import { PATIENTLY } from '../../common/tabs.ts';
 import type { Customer } from './page.ts';
 import { installNetworkSwitch, Room } from './room.ts';
 
 declare const customer: Customer;
 
-let browser: Browser;
+let browser: DiskProfiles;
 let room: Room;
 
 beforeAll(async () => {
-  browser = await chromium.launch(headlessOptions());
+  browser = new DiskProfiles();
 });
 beforeEach(async () => {
   room = await Room.open(browser);

@@ -59,7 +59,7 @@ const customer = {
   node,
   user: owner,
   buy,
-  device: () => identifyDevice(node.featureHost),
+  device: async () => (await identifyDevice(node.featureHost)).id,
   startShopping() {
     shopping ??= shop();
   },

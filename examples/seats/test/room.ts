@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
-import type { Browser, BrowserContext, Page } from 'playwright-core';
+import type { BrowserContext, Page } from 'playwright-core';
 import { expect, vi } from 'vitest';
+import type { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
 import { bundleApp, Site } from '../../../test-support/site.ts';
 import { PATIENTLY } from '../../common/tabs.ts';
 import type { Customer, Report } from './page.ts';
@@ -17,17 +18,17 @@ const app = await bundleApp(new URL('page.ts', import.meta.url), {
  */
 export class Room {
   readonly #reports: Report[] = [];
-  readonly #browser: Browser;
+  readonly #browser: DiskProfiles;
   readonly #site: Site;
   pages: Page[] = [];
 
-  static async open(browser: Browser): Promise<Room> {
+  static async open(browser: DiskProfiles): Promise<Room> {
     const site = await Site.listen(app);
     site.startSignaling();
     return new Room(browser, site);
   }
 
-  private constructor(browser: Browser, site: Site) {
+  private constructor(browser: DiskProfiles, site: Site) {
     this.#browser = browser;
     this.#site = site;
   }
@@ -78,7 +79,7 @@ export class Room {
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.#browser.contexts().map((context) => context.close()));
+    await this.#browser.close();
     await this.#site.close();
   }
 }

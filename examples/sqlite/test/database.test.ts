@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeEach, expect, it, onTestFinished } from 'vitest';
-import { launchHeadless } from '../../../test-support/browsers/chromium-fixture.ts';
+import { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
 import { readSnippet } from '../../../test-support/snippet.mjs';
 import { serve } from '../../common/serve.mjs';
 import { FAULTS, PATIENTLY, Tabs } from '../../common/tabs.ts';
@@ -94,7 +94,7 @@ it('each transfer applies exactly once when the leader closes during a burst', a
 });
 
 it("with the guide's login, each user has their own rows", async () => {
-  const browser = await launchHeadless();
+  const browser = new DiskProfiles();
   onTestFinished(() => browser.close());
   const context = await browser.newContext();
   await context.route(new URL('database.ts', site.local[0]).href, async (route) => {
@@ -131,7 +131,7 @@ const countFor = (seconds: number) => `
   ) select n from counter where n % 10000 = 0`;
 
 it('H7, H8: an 8 s migration and a 6 s query each run once with default options', async () => {
-  const browser = await launchHeadless();
+  const browser = new DiskProfiles();
   onTestFinished(() => browser.close());
   const context = await browser.newContext();
   await context.route(new URL('schema.ts', site.local[0]).href, async (route) => {

@@ -1,5 +1,6 @@
-import type { Browser, Page } from 'playwright-core';
+import type { Page } from 'playwright-core';
 import { expect, onTestFinished } from 'vitest';
+import type { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
 import { PATIENTLY } from '../../common/tabs.ts';
 
 /** Somebody with a browser profile of their own, so that only WebRTC reaches the others. */
@@ -9,7 +10,7 @@ export class Person {
   readonly requestTimes: number[] = [];
   warningCount = 0;
 
-  static async open(browser: Browser, url: string, name: string, { isReachable = true } = {}) {
+  static async open(browser: DiskProfiles, url: string, name: string, { isReachable = true } = {}) {
     const context = await browser.newContext({ viewport: { width: 400, height: 300 } });
     onTestFinished(() => context.close());
     await context.addInitScript((name) => localStorage.setItem('name', name), name);

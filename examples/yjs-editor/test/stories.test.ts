@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
-import { launchHeadless } from '../../../test-support/browsers/chromium-fixture.ts';
+import { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
 import { buildPages } from '../../common/serve.mjs';
 import { PATIENTLY } from '../../common/tabs.ts';
 import { Person } from './person.ts';
@@ -9,7 +9,7 @@ import { Server } from './server.ts';
 const SAVED = { status: 'Saved' };
 const UNSAVED = { status: 'Not saved yet' };
 
-const browser = await launchHeadless();
+const browser = new DiskProfiles();
 let server: Server;
 
 beforeAll(() => buildPages('yjs-editor'));

@@ -1,18 +1,18 @@
 import { createSecret } from '@doyen/room';
-import type { Browser, BrowserContext, Page } from 'playwright-core';
+import type { BrowserContext, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { launchHeadless } from '../../../test-support/browsers/chromium-fixture.ts';
+import { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
 import { openSite, type Site } from '../../../test-support/site.ts';
 import { PATIENTLY } from '../../common/tabs.ts';
 import type { Key } from './page.ts';
 
 let site: Site;
-let browser: Browser;
+let browser: DiskProfiles;
 
 beforeAll(async () => {
   site = await openSite(new URL('./page.ts', import.meta.url));
   site.startSignaling();
-  browser = await launchHeadless();
+  browser = new DiskProfiles();
 });
 
 afterAll(async () => {

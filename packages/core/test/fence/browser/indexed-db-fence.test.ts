@@ -1,9 +1,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Browser, BrowserContext, Page } from 'playwright-core';
+import type { BrowserContext, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { launchHeadless } from '../../../../../test-support/browsers/chromium-fixture.ts';
+import { DiskProfiles } from '../../../../../test-support/browsers/disk-profiles.ts';
 import { launchKillable } from '../../../../../test-support/browsers/killable-chromium.ts';
 import { openSite, type Site } from '../../../../../test-support/site.ts';
 import { memoryFence } from '../../../src/fence/index.ts';
@@ -29,10 +29,10 @@ async function open(context: BrowserContext): Promise<Page> {
 }
 
 describe('X3: indexedDbFence contract in Chromium', () => {
-  let browser: Browser;
+  let browser: DiskProfiles;
   let page: Page;
   beforeAll(async () => {
-    browser = await launchHeadless();
+    browser = new DiskProfiles();
     page = await open(await browser.newContext());
   });
   afterAll(() => browser.close());
@@ -49,13 +49,13 @@ describe('X3: indexedDbFence contract in Chromium', () => {
 });
 
 describe('indexedDbFence in Chromium', () => {
-  let browser: Browser;
+  let browser: DiskProfiles;
   let context: BrowserContext;
   let page: Page;
   const pageErrors: string[] = [];
 
   beforeAll(async () => {
-    browser = await launchHeadless();
+    browser = new DiskProfiles();
   });
   beforeEach(async () => {
     context = await browser.newContext();

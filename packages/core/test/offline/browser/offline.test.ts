@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
-import { launchHeadless } from '../../../../../test-support/browsers/chromium-fixture.ts';
+import { DiskProfiles } from '../../../../../test-support/browsers/disk-profiles.ts';
 import { openSite } from '../../../../../test-support/site.ts';
 import type { Scenario } from './app.ts';
 
@@ -7,7 +7,7 @@ declare const run: typeof import('./app.ts').run;
 
 // Code splitting keeps every `import()` a separate request, as in a production build.
 const site = await openSite(new URL('app.ts', import.meta.url), { esbuild: { splitting: true } });
-const browser = await launchHeadless();
+const browser = new DiskProfiles();
 
 afterAll(async () => {
   await browser.close();

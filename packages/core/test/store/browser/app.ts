@@ -54,13 +54,22 @@ async function count(wins: number): Promise<number> {
   return losses;
 }
 
+/** Returns a record of the maximum size that starts with `number`, and does not compress. */
+function recordOf(number: number): Uint8Array {
+  const view = new DataView(new ArrayBuffer(64 * 1024));
+  for (let at = 0, word = number; at < view.byteLength; at += 4) {
+    view.setUint32(at, word);
+    word = Math.imul(word, 1_664_525) + 1_013_904_223;
+  }
+  return new Uint8Array(view.buffer);
+}
+
 /** Writes sequentially numbered records forever, reporting each number once it is stored. */
 async function writeOn(said: (number: number) => void): Promise<never> {
   const store = indexedDbStore();
   let previous = await store.read('k');
   for (let number = 1; ; number += 1) {
-    const next = new Uint8Array(64 * 1024).fill(number & 255);
-    new DataView(next.buffer).setUint32(0, number);
+    const next = recordOf(number);
     await store.write('k', next, previous);
     said(number);
     previous = next;
@@ -95,6 +104,7 @@ const app = {
   write,
   count,
   writeOn,
+  recordOf,
   openDatabase,
   readFile: () => settled(fileStore('record').read('k')),
 };

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { indexedDbStore } from '@doyen/core/store';
 import { storeContract } from '@doyen/core/testing';
-import type { Browser, BrowserContext, Page } from 'playwright-core';
+import type { BrowserContext, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { launchHeadless } from '../../../../../test-support/browsers/chromium-fixture.ts';
+import { DiskProfiles } from '../../../../../test-support/browsers/disk-profiles.ts';
 import {
   type KillableBrowser,
   launchKillable,
@@ -30,10 +30,10 @@ async function open(context: BrowserContext): Promise<Page> {
 }
 
 describe('indexedDbStore() contract in Chromium', () => {
-  let browser: Browser;
+  let browser: DiskProfiles;
   let page: Page;
   beforeAll(async () => {
-    browser = await launchHeadless();
+    browser = new DiskProfiles();
     page = await open(await browser.newContext());
   });
   afterAll(() => browser.close());
@@ -50,13 +50,13 @@ describe('indexedDbStore() contract in Chromium', () => {
 });
 
 describe('indexedDbStore() in Chromium', () => {
-  let browser: Browser;
+  let browser: DiskProfiles;
   let context: BrowserContext;
   let page: Page;
   const pageErrors: string[] = [];
 
   beforeAll(async () => {
-    browser = await launchHeadless();
+    browser = new DiskProfiles();
   });
   beforeEach(async () => {
     context = await browser.newContext();
@@ -290,8 +290,8 @@ describe('indexedDbStore() after a Chromium crash', () => {
     const found = Uint8Array.from((await page.evaluate(() => app.read())) as number[]);
     const number = new DataView(found.buffer).getUint32(0);
     expect(number).toBeGreaterThanOrEqual(last);
-    expect(found).toHaveLength(64 * 1024);
-    expect(found.subarray(4).every((byte) => byte === (number & 255))).toBe(true);
+    const written = await page.evaluate((given) => app.recordOf(given).join(), number);
+    expect(found.join() === written).toBe(true);
   });
 });
 

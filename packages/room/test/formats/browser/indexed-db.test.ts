@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { launchHeadless } from '../../../../../test-support/browsers/chromium-fixture.ts';
+import { DiskProfiles } from '../../../../../test-support/browsers/disk-profiles.ts';
 import { samples } from '../../../../../test-support/formats/samples.ts';
 import { openSite } from '../../../../../test-support/site.ts';
 import type { App, Database } from './app.ts';
@@ -9,7 +9,7 @@ declare const app: App;
 it('continues from what 0.1 stored in IndexedDB', async () => {
   const site = await openSite(new URL('app.ts', import.meta.url));
   onTestFinished(() => site.close());
-  const browser = await launchHeadless();
+  const browser = new DiskProfiles();
   onTestFinished(() => browser.close());
   const page = await browser.newPage();
   // By the real date, the saved copy would expire 30 days after it was recorded.
