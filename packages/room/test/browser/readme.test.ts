@@ -1,5 +1,3 @@
-import { fileURLToPath } from 'node:url';
-import { build } from 'esbuild';
 import type { Page } from 'playwright-core';
 import { expect, onTestFinished, test } from 'vitest';
 import {
@@ -9,24 +7,11 @@ import {
 } from '../../../../test-support/browsers/chromium-fixture.ts';
 import { openSite } from '../../../../test-support/site.ts';
 import { readSnippet } from '../../../../test-support/snippet.mjs';
+import { bundleSnippet, jobAmongDevices, readme } from './readme-snippets.ts';
 
 const signalingUrl = setUpSignaling();
 
-/** Bundles the snippet with its own imports. Only the signaling server's address differs. */
-async function bundle(snippet: string): Promise<string> {
-  const { outputFiles } = await build({
-    stdin: {
-      contents: snippet.replace('ws://127.0.0.1:8787/v1', signalingUrl()),
-      loader: 'ts',
-      resolveDir: fileURLToPath(new URL('.', import.meta.url)),
-    },
-    bundle: true,
-    write: false,
-    format: 'esm',
-    conditions: ['doyen-source'],
-  });
-  return outputFiles[0]?.text ?? '';
-}
+const bundle = (snippet: string) => bundleSnippet(snippet, signalingUrl());
 
 async function launch(): Promise<ChromiumFixture> {
   const site = await openSite(new URL('readme-app.ts', import.meta.url));
@@ -36,8 +21,6 @@ async function launch(): Promise<ChromiumFixture> {
   return browser;
 }
 
-const readme = (marker: string) =>
-  `const { console, fetch } = stubs;\n${readSnippet('README.md', marker)}`;
 const workOn = (page: Page) => page.evaluate<string[]>('app.work');
 
 const JOB = readme('leadership.lead(').replace('sleep(30_000)', 'sleep(500)');
@@ -45,7 +28,7 @@ const PLACES = [
   { where: 'tabs', snippet: JOB, open: (browser: ChromiumFixture) => browser.open() },
   {
     where: 'devices',
-    snippet: readme('webrtc(') + JOB.slice(JOB.indexOf('leadership.lead(')),
+    snippet: jobAmongDevices(JOB),
     open: (browser: ChromiumFixture) => browser.openDevice(),
   },
 ];

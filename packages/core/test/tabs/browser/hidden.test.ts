@@ -37,11 +37,14 @@ describe('hidden tabs whose timers are throttled to once a minute', { timeout: 1
     await tab.until(() => 'page' in globalThis);
     await tab.page.evaluate(async (name) => {
       const sentAtMs: number[] = [];
-      const transport = page.broadcastChannel();
-      const send = transport.send.bind(transport);
-      transport.send = (...message) => {
-        sentAtMs.push(performance.now());
-        return send(...message);
+      const inner = page.broadcastChannel();
+      const transport: typeof inner = {
+        start: (handler, options) => inner.start(handler, options),
+        send(...message) {
+          sentAtMs.push(performance.now());
+          return inner.send(...message);
+        },
+        close: () => inner.close(),
       };
       Object.assign(globalThis, { sentAtMs });
       await page.enter({ cluster: 'hidden', id: name, transport });
@@ -59,7 +62,7 @@ describe('hidden tabs whose timers are throttled to once a minute', { timeout: 1
     await tab.until(hasSent, { withinMs: BEATS_WITHIN_MS, args: [`${from}`, `${BEATS}`] });
   }
 
-  it('B3: keep their heartbeat rate and do not suspect each other', async () => {
+  it('B3: keep their heartbeat rate over a custom transport, and do not suspect each other', async () => {
     const one = await enterHidden('one');
     const two = await enterHidden('two', one);
     const hidden = [one, two];
