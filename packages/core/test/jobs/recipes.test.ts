@@ -89,6 +89,25 @@ describe.each(Object.entries(FAILURES))('with %s', (_, respond) => {
   });
 });
 
+test.each(['docs/guide/shared.md', 'packages/core/README.md'])(
+  'the counter of %s counts without a timer that a hidden tab would throttle',
+  async (file) => {
+    const { tabs, pass, finish } = fakeTabsAndTime();
+    const snippet = readSnippet(file, "shared('counter'").replace('export ', '');
+    const counter: Shared<unknown, number> = await evaluate(`${snippet} return counter;`, {
+      shared,
+      document: {},
+      console: { log: vi.fn() },
+      setInterval: vi.fn(),
+      setTimeout: vi.fn(),
+    });
+
+    const tab = await finish(tabs.open().use(counter));
+    await pass(10_000);
+    expect(tab.getSnapshot().value).toBeGreaterThanOrEqual(9);
+  },
+);
+
 test('a daily job runs once a day, through a rolling deploy, a failure and an outage', async () => {
   const db = new Map<string, string>();
   const runs: string[] = [];
