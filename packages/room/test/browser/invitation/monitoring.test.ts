@@ -4,9 +4,10 @@ import { type Browser, chromium } from 'playwright-core';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { EVENTUALLY } from '../../../../../test-support/browsers/chromium-fixture.ts';
 import { headlessOptions } from '../../../../../test-support/browsers/chromium-options.mjs';
+import { buildApp } from '../../../../../test-support/guide-app.ts';
 import { Site } from '../../../../../test-support/site.ts';
 import { createSecret } from '../../../src/index.ts';
-import { buildApp, guide } from './build-app.ts';
+import { guide } from './guide.ts';
 
 const sentry = (traceLifecycle: string) => `
   const sentryOptions = {

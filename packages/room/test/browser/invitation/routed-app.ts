@@ -3,11 +3,12 @@ import type { RequestListener } from 'node:http';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { onTestFinished } from 'vitest';
+import { buildApp } from '../../../../../test-support/guide-app.ts';
 import { Site } from '../../../../../test-support/site.ts';
 import { readSnippet } from '../../../../../test-support/snippet.mjs';
 import { createSecret } from '../../../src/index.ts';
 import { createRoomServer } from '../../../src/node/index.ts';
-import { buildApp, guide } from './build-app.ts';
+import { guide } from './guide.ts';
 
 /** The fragments of the app's list of boards. */
 export const BOARDS = [`#room=${createSecret()}`, `#room=${createSecret()}`] as const;

@@ -3,10 +3,7 @@ import type { RequestListener } from 'node:http';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { bundleApp } from '../../../../../test-support/site.ts';
-import { readSnippet } from '../../../../../test-support/snippet.mjs';
-
-export const guide = (marker: string) => readSnippet('docs/guide/rooms.md', marker);
+import { bundleApp } from './site.ts';
 
 /**
  * Bundles an app from its files' contents, with the packages that the guides can import. Its entry
@@ -22,7 +19,7 @@ export async function buildApp(
       await writeFile(path.join(folder, name), text);
     }
 
-    const packages = fileURLToPath(new URL('../../../../../docs/node_modules', import.meta.url));
+    const packages = fileURLToPath(new URL('../docs/node_modules', import.meta.url));
     return await bundleApp(pathToFileURL(path.join(folder, 'main.tsx')), {
       esbuild: {
         nodePaths: [packages],
