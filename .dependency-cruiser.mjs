@@ -158,7 +158,7 @@ const rules = [
     to: { path: '^packages/(room|react/src/room)/' },
   },
 
-  ...folders('yjs', '^packages/yjs/src/', [], { provider: [], socket: [] }),
+  ...folders('yjs', '^packages/yjs/src/', [], { autosave: ['provider'], provider: [], socket: [] }),
 ];
 
 export default {

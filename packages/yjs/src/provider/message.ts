@@ -38,7 +38,9 @@ export type RoomMessage =
    * The sender is not connected to the room. As a reply, it carries the session of the message that
    * it answers.
    */
-  | { readonly type: 'bye' };
+  | { readonly type: 'bye' }
+  /** What the endpoint of `autosave()` has stored, as an encoded Yjs snapshot. */
+  | { readonly type: 'receipt'; readonly snapshot: Uint8Array };
 
 /** Encodes a message. `session` is the random ID that the sender picks each time it connects. */
 export function encodeMessage(message: RoomMessage, session: number): Uint8Array {
@@ -69,6 +71,9 @@ export function encodeMessage(message: RoomMessage, session: number): Uint8Array
         break;
       case 'presence':
         encoding.writeUint8Array(encoder, message.update);
+        break;
+      case 'receipt':
+        encoding.writeUint8Array(encoder, message.snapshot);
         break;
     }
   });
@@ -145,6 +150,8 @@ function read(type: RoomMessage['type'], decoder: decoding.Decoder): RoomMessage
     }
     case 'presence':
       return { type, update: rest(decoder) };
+    case 'receipt':
+      return { type, snapshot: rest(decoder) };
     case 'renew':
     case 'bye':
       return { type };
@@ -173,4 +180,5 @@ const TYPES: readonly RoomMessage['type'][] = [
   'presence',
   'renew',
   'bye',
+  'receipt',
 ];

@@ -1,0 +1,230 @@
+import { Alarm, abortable, DoyenError, watchPage } from '@doyen/core/internal';
+import * as Y from 'yjs';
+import type { DoyenProvider } from '../provider/provider.ts';
+import type { SaveListener } from '../provider/room-session.ts';
+import { isolate } from '../provider/router.ts';
+import { hasReached } from '../provider/update.ts';
+import { Attempts } from './attempts.ts';
+import { covers, type Edits, editsOf, updateBeyond, without } from './edits.ts';
+import { type Endpoint, isRefusal, post, type Reply } from './endpoint.ts';
+import { nextRequestAt } from './schedule.ts';
+import { UnsavedEdits } from './unsaved-edits.ts';
+
+/**
+ * Keeps a document saved: it follows the edits and the members' receipts, and sends a request when
+ * one is due. It outlives its `Autosave` until the server has stored or refused the last edits.
+ */
+export class Saver implements SaveListener {
+  readonly unsaved = new UnsavedEdits();
+  readonly attempts = new Attempts(
+    () => this.#save(),
+    () => this.onChange(),
+  );
+  /** Whether the document has included the server's copy. */
+  isLoaded = false;
+  /** Whether it has stopped following the document. */
+  isClosed = false;
+  readonly #provider: DoyenProvider;
+  readonly #endpoint: Endpoint;
+  readonly #notify: () => void;
+  readonly #jitter = Math.random();
+  /** Aborts once it is closed and has nothing more to try. */
+  readonly #end = new AbortController();
+  #next: { readonly at: number; readonly alarm: Alarm } | undefined;
+
+  /** @param notify - Called whenever the public state may have changed. */
+  constructor(provider: DoyenProvider, endpoint: Endpoint, notify: () => void) {
+    this.#provider = provider;
+    this.#endpoint = endpoint;
+    this.#notify = notify;
+
+    const { doc, session } = provider;
+    this.unsaved.add(Y.snapshot(doc), { isOwn: true });
+    // An `update` would not reach this listener if an earlier one threw, as y-indexeddb's can.
+    doc.on('afterTransaction', this.#onTransaction);
+    session.saveListeners.add(this);
+
+    const { signal } = this.#end;
+    const online = () => this.attempts.error && void this.attempts.start();
+    watchPage({ visibility: this.#saveIfHidden, online }, signal);
+    // A tab that is closed in the background gets no `visibilitychange`.
+    globalThis.window?.addEventListener?.('pagehide', this.#saveIfHidden, { signal });
+    globalThis.window?.addEventListener?.('beforeunload', this.#warnIfUnsaved, { signal });
+
+    this.#schedule();
+  }
+
+  /** Saves the edits that are unsaved now. @throws {@link DoyenError} if that attempt fails. */
+  async flush(signal?: AbortSignal): Promise<void> {
+    const { unsaved, attempts } = this;
+    const wanted = unsaved.all;
+
+    // A request that is under way may lack the latest edits, so a second one may have to follow.
+    const earlier = attempts.pending?.catch(() => undefined);
+    if (earlier && !unsaved.isSaved(wanted)) await abortable(earlier, signal);
+    if (unsaved.isSaved(wanted)) return;
+
+    const outcome = attempts.start().catch((error: unknown) => {
+      // Another member may have saved them meanwhile.
+      if (!unsaved.isSaved(wanted)) throw error;
+    });
+    await abortable(outcome, signal);
+  }
+
+  /** Stops following the document, and starts to save the rest. */
+  close(): void {
+    this.isClosed = true;
+    this.#provider.doc.off('afterTransaction', this.#onTransaction);
+    this.#provider.session.saveListeners.delete(this);
+
+    if (this.unsaved.hasAny) void this.attempts.start();
+    closedSavers.add(this);
+    this.onChange();
+
+    if (closedSavers.size > MAX_CLOSED_DOCUMENTS) {
+      const [oldest = this] = closedSavers;
+      const text = `[doyen] autosave(): gave up on the closed document "${oldest.#provider.room}", because ${MAX_CLOSED_DOCUMENTS} newer ones are waiting to be saved too.`;
+      console.warn('%s', text);
+      oldest.#stop();
+    }
+  }
+
+  /** A failure matters only while there is something to load or to save. */
+  get error(): DoyenError | undefined {
+    const isIdle = (this.isLoaded || this.isClosed) && !this.unsaved.hasAny;
+    return isIdle ? undefined : this.attempts.error;
+  }
+
+  onReceipt(news: Edits): void {
+    const { unsaved } = this;
+    const { since } = unsaved;
+    unsaved.extendReceipt(news);
+    this.isLoaded ||= hasReached(this.#provider.doc, news.sv);
+
+    // A page that is not in charge may not send another request for hours. If only its own success
+    // ended its error, each keystroke after an outage would show that error again.
+    const isStuck = since !== undefined && unsaved.since === since;
+    if (this.isLoaded && !isStuck) this.attempts.recover();
+    this.onChange();
+  }
+
+  onChange(): void {
+    const { pending, error } = this.attempts;
+    if (this.isClosed && (!this.unsaved.hasAny || (!pending && isRefusal(error)))) this.#stop();
+    this.#schedule();
+    this.#notify();
+  }
+
+  /** Edits from a local copy count as the page's own, although their transaction is not `local`. */
+  readonly #onTransaction = (transaction: Y.Transaction): void => {
+    this.unsaved.add(editsOf(transaction), { isOwn: transaction.origin !== this.#provider });
+    this.onChange();
+  };
+
+  /** This may be the page's last task, so it cannot wait for a request that is under way. */
+  readonly #saveIfHidden = (): void => {
+    if (!document.hidden || !this.unsaved.hasAny) return;
+    const shown = Y.snapshot(this.#provider.doc);
+    // If this fails and the page lives on, the next attempt reports that.
+    this.#exchange(this.unsaved.receipt ?? Y.emptySnapshot, shown).catch(() => undefined);
+  };
+
+  readonly #warnIfUnsaved = (event: Event): void => {
+    if (!this.unsaved.hasOwn) return;
+    event.preventDefault();
+    // Chrome before 119 ignores `preventDefault()` here.
+    event.returnValue = true;
+  };
+
+  async #save(): Promise<void> {
+    const shown = Y.snapshot(this.#provider.doc);
+
+    // Without a receipt, the first request only loads. A page that began by sending its whole copy
+    // could never open a document that has outgrown the endpoint's limit on a request.
+    let receipt = await this.#exchange(this.unsaved.receipt ?? shown, shown);
+    if (!covers(receipt, shown)) receipt = await this.#exchange(receipt, shown);
+
+    if (!covers(receipt, shown)) {
+      const message = 'autosave(): the endpoint has replied, but has not kept the edits.';
+      throw new DoyenError('save-failed', message);
+    }
+  }
+
+  /**
+   * Sends what `known` lacks, applies the reply, and passes the receipt on to the members.
+   *
+   * @param shown - The document's edits before the request.
+   */
+  async #exchange(known: Edits, shown: Edits): Promise<Edits> {
+    const { doc, session } = this.#provider;
+    const request = { stateVector: Y.encodeStateVector(doc), update: updateBeyond(known, doc) };
+    const reply = await post(this.#endpoint, request);
+    const { receipt } = reply;
+
+    // Members have loaded the older deletions themselves, which can be 100 kB. One that has missed
+    // some finds that the receipt does not cover its edits, and sends a request of its own.
+    const news = without(receipt, this.unsaved.receipt ?? receipt);
+    session.sendReceipt(Y.createSnapshot(news.ds, receipt.sv));
+
+    // The receipt comes first, so that the reply's edits are not taken for unsaved ones.
+    this.unsaved.replaceReceipt(receipt, shown);
+    if (!this.isClosed) this.#apply(reply);
+    this.onChange();
+    return receipt;
+  }
+
+  #apply({ update, receipt }: Reply): void {
+    const { doc } = this.#provider;
+    let failure: { readonly cause: unknown } | undefined;
+    try {
+      // Without an origin, Undo would remove the loaded text.
+      Y.applyUpdate(doc, update, this);
+    } catch (cause) {
+      failure = { cause };
+    }
+
+    if (!hasReached(doc, receipt.sv)) {
+      throw new DoyenError('save-failed', 'autosave(): the reply cannot be applied.', failure);
+    }
+    this.isLoaded = true;
+
+    // The update was applied, so the error is that of one of the application's observers.
+    isolate(() => {
+      if (failure) throw failure.cause;
+    });
+  }
+
+  #schedule(): void {
+    const isWaiting = !this.attempts.pending && !this.#end.signal.aborted;
+    const at = isWaiting ? this.#nextRequestAt : undefined;
+    if (at === this.#next?.at) return;
+
+    this.#next?.alarm.cancel();
+    this.#next = undefined;
+    if (at === undefined) return;
+    const delayMs = Math.max(0, at - performance.now());
+    this.#next = { at, alarm: new Alarm(() => void this.attempts.start(), delayMs) };
+  }
+
+  get #nextRequestAt(): number {
+    const { node, session } = this.#provider;
+    return nextRequestAt({
+      isInCharge: this.isClosed || session.isAlone || node.leadership.current?.id === node.id,
+      jitter: this.#jitter,
+      attemptedAt: this.attempts.endedAt,
+      failureCount: this.attempts.failureCount,
+      unsavedSince: this.unsaved.since,
+      receiptAt: this.unsaved.receiptAt,
+    });
+  }
+
+  #stop(): void {
+    this.#end.abort();
+    closedSavers.delete(this);
+    this.#schedule();
+  }
+}
+
+/** Those that are still trying to save, oldest first. Each keeps its document in memory. */
+const closedSavers = new Set<Saver>();
+const MAX_CLOSED_DOCUMENTS = 100;

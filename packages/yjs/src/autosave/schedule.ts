@@ -1,0 +1,45 @@
+/** What a page's next request depends on. Times are readings of `performance.now()`. */
+export interface ScheduleFacts {
+  /** Whether the page is the leader, or nobody else would save for it. */
+  readonly isInCharge: boolean;
+  /** The page's own number in [0, 1), so that one page's receipt spares the others a request. */
+  readonly jitter: number;
+  /** When its last attempt ended, or `-Infinity` before the first. */
+  readonly attemptedAt: number;
+  /** How many attempts in a row have failed. */
+  readonly failureCount: number;
+  /** When the oldest unsaved edit reached the page, if there is one. */
+  readonly unsavedSince: number | undefined;
+  /** When the last receipt arrived, from the server or from a member. */
+  readonly receiptAt: number;
+}
+
+/**
+ * Returns when a page sends its next request (Y52). All pages follow one rule, but those that are
+ * not in charge wait longer, so the leader's receipt normally leaves them nothing to do.
+ */
+export function nextRequestAt(facts: ScheduleFacts): number {
+  const { isInCharge, jitter, attemptedAt, failureCount, unsavedSince, receiptAt } = facts;
+  const patienceMs = isInCharge ? 0 : PATIENCE_MS + jitter * SAVE_MS;
+
+  // The first request loads the document, and does not wait for an election.
+  if (attemptedAt === -Infinity) return attemptedAt;
+
+  if (failureCount > 0) {
+    const backoffMs = Math.min(SAVE_MS * 2 ** failureCount, MAX_RETRY_MS);
+    return attemptedAt + backoffMs + patienceMs;
+  }
+
+  // This counts from the oldest unsaved edit instead of the last receipt. A leader that never gets
+  // this page's edit would otherwise postpone its saving forever.
+  if (unsavedSince !== undefined) return Math.max(attemptedAt, unsavedSince) + SAVE_MS + patienceMs;
+
+  return Math.max(attemptedAt, receiptAt) + POLL_MS + patienceMs;
+}
+
+const SAVE_MS = 1000;
+/** Leaves time for the leader's request, and for its receipt to arrive. */
+const PATIENCE_MS = 2000;
+/** An idle page still fetches what was saved by people whom no member can reach. */
+const POLL_MS = 10_000;
+const MAX_RETRY_MS = 8000;

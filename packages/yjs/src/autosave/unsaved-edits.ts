@@ -1,0 +1,84 @@
+import * as Y from 'yjs';
+import { covers, type Edits, isEmpty, union, without } from './edits.ts';
+
+/** Edits that were made at about the same time. */
+interface Batch {
+  /** When the first of them reached the document. */
+  readonly at: number;
+  edits: Edits;
+}
+
+/** Tracks which of a document's edits no receipt has covered yet, and since when. */
+export class UnsavedEdits {
+  /** What the server is known to have. `undefined` until the first receipt. */
+  receipt: Edits | undefined;
+  /** When the last receipt arrived. */
+  receiptAt = -Infinity;
+  /** Everyone's edits, oldest first. None is empty. */
+  #batches: Batch[] = [];
+  /** Those among them that are this page's own. */
+  #own: Edits = Y.emptySnapshot;
+
+  add(added: Edits, { isOwn }: { readonly isOwn: boolean }): void {
+    const edits = without(added, this.receipt ?? Y.emptySnapshot);
+    if (isEmpty(edits)) return;
+    if (isOwn) this.#own = union(this.#own, edits);
+
+    const at = performance.now();
+    const last = this.#batches.at(-1);
+    if (last && (at < last.at + BATCH_MS || this.#batches.length === MAX_BATCHES)) {
+      last.edits = union(last.edits, edits);
+    } else {
+      this.#batches.push({ at, edits });
+    }
+  }
+
+  /** Takes note of what another member has learned from the server. */
+  extendReceipt(news: Edits): void {
+    this.#setReceipt(union(this.receipt ?? Y.emptySnapshot, news));
+  }
+
+  /**
+   * Takes note of everything that the server has. That can be less than before, if it was restored
+   * from a backup. Whatever it has lost of `shown` is then this page's to save again.
+   */
+  replaceReceipt(receipt: Edits, shown: Edits): void {
+    this.#setReceipt(receipt);
+    this.add(without(shown, union(receipt, this.all)), { isOwn: true });
+  }
+
+  isSaved(edits: Edits): boolean {
+    return covers(this.receipt ?? Y.emptySnapshot, edits);
+  }
+
+  get all(): Edits {
+    return this.#batches.reduce((all, { edits }) => union(all, edits), Y.emptySnapshot);
+  }
+
+  get hasAny(): boolean {
+    return this.#batches.length > 0;
+  }
+
+  get hasOwn(): boolean {
+    return !isEmpty(this.#own);
+  }
+
+  /** When the oldest unsaved edit reached the document. */
+  get since(): number | undefined {
+    return this.#batches[0]?.at;
+  }
+
+  #setReceipt(receipt: Edits): void {
+    this.receipt = receipt;
+    this.receiptAt = performance.now();
+    this.#own = without(this.#own, receipt);
+
+    for (const batch of this.#batches) batch.edits = without(batch.edits, receipt);
+    this.#batches = this.#batches.filter(({ edits }) => !isEmpty(edits));
+  }
+}
+
+/** The precision of `since`. */
+const BATCH_MS = 250;
+/** Only the oldest edits decide when to save. In an outage, the last batch takes all the rest. */
+const MAX_BATCHES = 32;
