@@ -1,4 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
+import * as Y from 'yjs';
+import { corrected } from './autosave/office.ts';
 import { ProviderCluster, type ProviderClusterOptions, type Tab } from './provider-cluster.ts';
 
 const labs: ProviderCluster[] = [];
@@ -117,14 +119,39 @@ describe('edits', () => {
       sentBytes += data.length;
       return send() && 'queued';
     });
-    write(cluster, leader, 'first');
+    write(cluster, leader, 'x'.repeat(20_000));
     await cluster.sim.run(1);
     const before = sentBytes;
     for (let at = 0; at < 50; at += 1) write(cluster, leader, 'x'.repeat(1_000));
     await cluster.sim.run(500);
     expect(sentBytes - before).toBeLessThan(500);
     restore();
-    await cluster.sim.runUntil(() => slow.doc.getText('text').length > 50_000);
+    await cluster.sim.runUntil(() => slow.doc.getText('text').length === 70_000);
+  });
+
+  test('Y2e: after a large message, a member catches up once, although typing goes on', async () => {
+    const cluster = await start({ nodes: 2 });
+    const [leader, other] = [leaderOf(cluster), cluster.followers[0] as Tab];
+    cluster.act(leader.id, ({ doc }) => Y.applyUpdate(doc, corrected(5000)));
+
+    // A large message takes half a second to leave, and whatever follows it is queued meanwhile.
+    let [busyUntil, largeCount] = [0, 0];
+    for (const { id } of [leader, other]) {
+      cluster.intercept(id, ({ data }, send) => {
+        if (data.length > 10_000) [busyUntil, largeCount] = [cluster.sim.now + 500, largeCount + 1];
+        return send() && cluster.sim.now < busyUntil ? 'queued' : 'sent';
+      });
+    }
+
+    const lengthOf = ({ doc }: Tab) => doc.getText('text').length;
+    let lateCount = 0;
+    for (let count = 0; count < 150; count += 1) {
+      write(cluster, leader, 'x');
+      await cluster.sim.run(200);
+      if (count >= 50 && lengthOf(other) !== lengthOf(leader)) lateCount += 1;
+      if (count === 50) largeCount = 0;
+    }
+    expect([lateCount, largeCount]).toEqual([0, 0]);
   });
 
   test('Y2: a lost deletion is detected and repaired', async () => {

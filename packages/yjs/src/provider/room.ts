@@ -17,8 +17,13 @@ export interface Participant {
   isAsked: boolean;
   /** Its last summary differed from the local document, and was left to the leader. */
   isDeferred: boolean;
-  /** A message to it was dropped or queued. Updates are withheld until the next summary. */
+  /**
+   * A message to it was dropped, or too many updates are queued. Updates are withheld until the
+   * next summary.
+   */
   isBehind: boolean;
+  /** The size of the updates that were queued for it since a message last left without delay. */
+  queuedBytes: number;
   /** The awareness client to remove when the participant leaves. */
   clientId: number | null;
   /** How many gaps in its messages were reported since the last tick. */
@@ -117,7 +122,7 @@ export class Room implements Route {
   }
 
   send(memberId: string, message: RoomMessage): void {
-    if (memberId !== this.node.id) this.#post(memberId, this.#encode(message));
+    if (memberId !== this.node.id) this.#post(memberId, message, this.#encode(message));
   }
 
   /** Sends to all participants, except that an `update` skips those that are behind. */
@@ -125,7 +130,7 @@ export class Room implements Route {
     if (this.participants.size === 0) return;
     const bytes = this.#encode(message);
     for (const { id, isBehind } of this.participants.values()) {
-      if (!isBehind || message.type !== 'update') this.#post(id, bytes);
+      if (!isBehind || message.type !== 'update') this.#post(id, message, bytes);
     }
   }
 
@@ -247,14 +252,23 @@ export class Room implements Route {
     this.#listener.gone(participant);
   }
 
-  #post(memberId: string, bytes: Uint8Array): void {
+  #post(memberId: string, { type }: RoomMessage, bytes: Uint8Array): void {
     if (bytes.length > MAX_MESSAGE_BYTES) {
       this.#tooLarge(memberId, bytes.length);
       return;
     }
-    if (this.#router.send(memberId, bytes) === 'sent') return;
+
+    const result = this.#router.send(memberId, bytes);
     const participant = this.participants.get(memberId);
-    if (!participant || participant.isBehind) return;
+    if (!participant) return;
+
+    // Catching up takes a `state`, which lists every deletion so far and is often queued itself. If
+    // that, or a keystroke behind it, put the participant behind again, it would never catch up.
+    if (result === 'sent') participant.queuedBytes = 0;
+    else if (type === 'update') participant.queuedBytes += bytes.length;
+
+    const isCongested = type === 'update' && participant.queuedBytes > MAX_QUEUED_BYTES;
+    if (participant.isBehind || (result !== 'dropped' && !isCongested)) return;
     participant.isBehind = true;
     this.#listener.behind();
   }
@@ -274,7 +288,11 @@ function newParticipant({ id, instance }: Member, session: number): Participant 
     isAsked: false,
     isDeferred: false,
     isBehind: false,
+    queuedBytes: 0,
     clientId: null,
     gapCount: 0,
   };
 }
+
+/** Several hundred keystrokes. */
+const MAX_QUEUED_BYTES = 16_384;
