@@ -1,6 +1,7 @@
 import { createSecret } from '@doyen/room';
 import type { BrowserContext, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { closeDatabases } from '../../../test-support/browsers/close-databases.ts';
 import { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
 import { openSite, type Site } from '../../../test-support/site.ts';
 import { PATIENTLY } from '../../common/tabs.ts';
@@ -112,6 +113,16 @@ it('notes survive everybody reloading, and reach a newcomer, on plain HTTP', asy
   await shows(ada, 'Hello, world');
   await shows(await visit('eve'), 'Hello, world');
   expect(String(await databases(ada))).not.toContain(key.secret.slice(0, 8));
+});
+
+it('notes still reach the others after their database has closed', async () => {
+  const key = newKey();
+  const [ada, bob] = [await open(await newDevice(), key), await open(await newDevice(), key)];
+  await write(ada, 'a');
+
+  await closeDatabases(ada);
+  for (const letter of 'bc') await type(ada, letter);
+  await shows(bob, 'abc');
 });
 
 it('notes appear in no other room and for no other user, from storage or from a tab', async () => {

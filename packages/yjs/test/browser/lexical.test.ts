@@ -1,7 +1,9 @@
+import { readFileSync } from 'node:fs';
 import { transform } from 'esbuild';
 import type { Page } from 'playwright-core';
 import { beforeEach, expect, it } from 'vitest';
 import { EVENTUALLY, setUpChromium } from '../../../../test-support/browsers/chromium-fixture.ts';
+import { closeDatabases } from '../../../../test-support/browsers/close-databases.ts';
 import { readSnippet } from '../../../../test-support/snippet.mjs';
 import { type RealServer, serve } from '../real-server.ts';
 import type { app as lexicalApp } from './app/lexical-guide.ts';
@@ -11,6 +13,11 @@ declare const app: typeof lexicalApp;
 /** Nothing listens here, and Chromium refuses to try. */
 const OFFLINE = 'ws://127.0.0.1:1';
 const openTab = setUpChromium(new URL('app/lexical-guide.ts', import.meta.url));
+const KEEP_COPY = readFileSync(
+  new URL('../../../../examples/yjs-editor/keep-copy.ts', import.meta.url),
+  'utf8',
+);
+
 let server: RealServer;
 beforeEach(async () => {
   server = await serve();
@@ -19,7 +26,7 @@ beforeEach(async () => {
 
 /** Mounts an editor with the guide's factory. Only the port differs. */
 async function mount(tab: Page, id: string, url = server.url): Promise<Page> {
-  const source = readSnippet('docs/guide/yjs.md', 'providerFactory')
+  const source = (KEEP_COPY + readSnippet('docs/guide/yjs.md', 'providerFactory'))
     .replace(/^import .*$|^export /gm, '')
     .replace('ws://localhost:1234', url);
   const { code } = await transform(source, { loader: 'ts' });
@@ -58,4 +65,17 @@ it("the guide's Lexical factory shows saved text, and syncs two documents in two
   await expect.poll(() => server.open, EVENTUALLY).toBe(0);
   const locks = () => first.evaluate(() => navigator.locks.query());
   await expect.poll(locks, EVENTUALLY).toEqual({ held: [], pending: [] });
+});
+
+it("the guide's Lexical editor keeps syncing after its database has closed", async () => {
+  const tab = await mount(await openTab(), 'notes');
+  const outsider = await mount(await openTab('outside'), 'notes');
+  await type(tab, 'a');
+  await expectText(outsider, 'a');
+
+  await closeDatabases(tab);
+  for (const text of ['aa', 'aaa']) {
+    await type(tab, 'a');
+    await expectText(outsider, text);
+  }
 });
