@@ -4,13 +4,12 @@ import { combine, join } from '@doyen/core';
 import { broadcastChannel } from '@doyen/core/transport';
 import { secretFromUrl } from '@doyen/room';
 import { webrtc } from '@doyen/webrtc';
-import { doyenProvider } from '@doyen/yjs';
+import { autosave, doyenProvider } from '@doyen/yjs';
 import { toHexString } from 'lib0/buffer';
 import { digest } from 'lib0/hash/sha256'; // crypto.subtle is missing on plain HTTP
 import { yCollab, yUndoManagerKeymap } from 'y-codemirror.next';
-import { IndexeddbPersistence } from 'y-indexeddb';
 import * as Y from 'yjs';
-import { autosave } from './autosave.ts';
+import { keepCopy } from './keep-copy.ts';
 import { showPeople } from './people.ts';
 
 // Everyone who opens this link joins one cluster, and elects a coordinator.
@@ -23,7 +22,7 @@ const node = await join({ cluster: 'pad', transport });
 const id = toHexString(digest(new TextEncoder().encode(`pad/${secret}`)));
 const doc = new Y.Doc();
 const provider = doyenProvider(doc, { node, room: 'text' });
-new IndexeddbPersistence(id, doc);
+keepCopy(id, doc);
 
 const text = doc.getText('text');
 new EditorView({
@@ -37,10 +36,12 @@ new EditorView({
   ],
 });
 
-const status = document.getElementById('status') as HTMLElement;
-autosave(doc, node, `/documents/${id}`, (isSaved) => {
-  status.textContent = isSaved ? 'Saved' : 'Not saved yet';
-  status.classList.toggle('saved', isSaved);
+const LABELS = { loading: 'Loading…', saving: 'Saving…', saved: 'Saved', error: 'Not saved' };
+const label = document.getElementById('status') as HTMLElement;
+const saving = autosave(provider, { url: `/documents/${id}` });
+saving.on('status', ({ status, error }) => {
+  label.textContent = error ? `${LABELS.error} (${error.code})` : LABELS[status];
+  label.className = status;
 });
 
 showPeople(node, provider); // last, because it throws where localStorage is blocked

@@ -1,37 +1,20 @@
 import fs from 'node:fs';
 import { createServer } from 'node:http';
 import { createSignalingServer } from '@doyen/signaling/node';
+import { mergeSave } from '@doyen/yjs';
 import express from 'express';
-import { decodeAny, encodeAny } from 'lib0/buffer';
 import * as Y from 'yjs';
 
-function load(file) {
+function untitled() {
   const doc = new Y.Doc();
-  if (fs.existsSync(file)) Y.applyUpdate(doc, fs.readFileSync(file));
-  else doc.getText('text').insert(0, 'Untitled\n'); // if pages did this, each would add a title
-  return doc;
+  doc.getText('text').insert(0, 'Untitled\n'); // if pages did this, each would add a title
+  return Y.encodeStateAsUpdate(doc);
 }
 
-function store(file, doc) {
+function store(file, bytes) {
   fs.mkdirSync('documents', { recursive: true });
-  fs.writeFileSync(`${file}.new`, Y.encodeStateAsUpdate(doc), { flush: true });
+  fs.writeFileSync(`${file}.new`, bytes, { flush: true });
   fs.renameSync(`${file}.new`, file); // a crash never leaves half a document
-}
-
-/** Merges a page's update, and returns the reply. Throws if the body is malformed. */
-function merge(doc, body) {
-  // In Node's shared buffers, a truncated body would be read past its end.
-  const { update, stateVector } = decodeAny(new Uint8Array(body));
-  if (!(update instanceof Uint8Array && stateVector instanceof Uint8Array)) {
-    throw new TypeError('Expected update and stateVector to be byte arrays');
-  }
-
-  Y.applyUpdate(doc, update);
-  Y.applyUpdate(new Y.Doc(), Y.encodeStateAsUpdate(doc)); // never store what cannot be loaded
-  return encodeAny({
-    update: Y.encodeStateAsUpdate(doc, stateVector),
-    receipt: Y.encodeSnapshot(Y.snapshot(doc)),
-  });
 }
 
 const app = express();
@@ -40,19 +23,14 @@ app.use(express.static('dist'));
 
 // Anyone can create a document, and its link grants access. Check your login here.
 app.post(/^\/documents\/([0-9a-f]{64})$/, readBody, (request, response) => {
+  // With an await between reading and storing, two saves could overwrite each other.
   const file = `documents/${request.params[0]}`;
+  const isNew = !fs.existsSync(file);
+  const merged = mergeSave(isNew ? untitled() : fs.readFileSync(file), request.body);
+  if (!merged) return response.sendStatus(400);
 
-  // With an await between load() and store(), two saves could overwrite each other.
-  const doc = load(file);
-  let reply;
-  try {
-    reply = merge(doc, request.body);
-  } catch {
-    response.sendStatus(400);
-    return;
-  }
-  store(file, doc);
-  response.send(reply);
+  if (isNew || merged.isChanged) store(file, merged.stored); // a new title must be stored too
+  response.send(merged.reply);
 });
 
 const port = process.env.PORT ?? 3000;

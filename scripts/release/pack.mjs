@@ -15,7 +15,8 @@ const files = readdirSync(destination);
 const uses = {
   'a job or a socket among tabs': packagesOf('core'),
   'devices, or a room': packagesOf('room'),
-  Yjs: packagesOf('yjs'),
+  // The editor's guide also joins over WebRTC, with a link from `secretFromUrl()`.
+  Yjs: [...packagesOf('yjs'), ...packagesOf('room')],
   'everything, including React': files.map(nameOf),
 };
 console.log('\nIn your project, run one of these commands.');

@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { closeDatabases } from '../../../test-support/browsers/close-databases.ts';
 import { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
 import { buildPages } from '../../common/serve.mjs';
 import { PATIENTLY } from '../../common/tabs.ts';
@@ -7,7 +7,7 @@ import { Person } from './person.ts';
 import { Server } from './server.ts';
 
 const SAVED = { status: 'Saved' };
-const UNSAVED = { status: 'Not saved yet' };
+const UNSAVED = { status: 'Not saved (save-failed)' };
 
 const browser = new DiskProfiles();
 let server: Server;
@@ -53,7 +53,7 @@ test('the last person’s text is saved as they close, and a later visitor gets 
       fetch = (url, init) => (init.keepalive ? send(url, init) : new Promise(() => {}));`,
   });
   await ada.type('Bye');
-  await bob.sees({ ...UNSAVED, text: 'Untitled\nBye' });
+  await bob.sees({ text: 'Untitled\nBye' });
   await bob.page.goto('about:blank');
   await untilStored('Untitled\nBye');
 
@@ -83,19 +83,12 @@ test('a guest whom nobody can reach saves alone, and overwrites nothing', async 
   await eve.sees({ ...SAVED, text: 'eUntitled\na', people: ['Eve · coordinator'] });
 });
 
-test('Backspace alone is not saved until the server is back', async () => {
+test('an outage shows as an error, and Backspace alone is saved after it', async () => {
   const { ada, bob } = await meet();
   await server.kill();
-  const earlierCount = ada.requestTimes.length;
   await bob.press('ControlOrMeta+End');
   await bob.press('Backspace');
-  await ada.sees({ text: 'Untitled' });
-
-  await sleep(5000);
-  for (const person of [ada, bob]) expect(await person.view()).toMatchObject(UNSAVED);
-  const times = ada.requestTimes.slice(earlierCount);
-  expect(times.length).toBeGreaterThan(0);
-  expect(times.length).toBeLessThanOrEqual((Date.now() - Number(times[0])) / 1000);
+  for (const person of [ada, bob]) await person.sees({ ...UNSAVED, text: 'Untitled' });
 
   await server.resume();
   for (const person of [ada, bob]) await person.sees(SAVED);
@@ -120,17 +113,17 @@ test('a page whose storage is blocked still saves, and takes no login page for a
   await ada.page.route('**/documents/*', (route) =>
     route.fulfill({ contentType: 'text/html', body: '<h1>Log in</h1>' }),
   );
-  const failure = ada.page.waitForEvent('console', (line) => line.text().includes('200 text/html'));
   await ada.type('b');
-  await failure;
-  expect(await ada.view()).toMatchObject(UNSAVED);
+  await ada.sees(UNSAVED);
 });
 
-test('a coordinator whose request hangs is replaced, without repeating it', async () => {
+test('typing still reaches the others and the server after the database has closed', async () => {
   const { ada, bob } = await meet();
-  const hang = vi.fn();
-  await ada.page.route('**/documents/*', hang);
-  await bob.type('a');
-  await ada.sees({ ...SAVED, text: 'Untitled\na', people: ['Ada', 'Bob · coordinator'] });
-  expect(hang).toHaveBeenCalledOnce();
+  await closeDatabases(bob.page);
+  await bob.type('Hello');
+  await ada.sees({ text: 'Untitled\nHello' });
+  await untilStored('Untitled\nHello');
+
+  await bob.page.reload();
+  await bob.sees({ ...SAVED, text: 'Untitled\nHello' });
 });

@@ -1,0 +1,166 @@
+// Runs the editor guide's React hook as printed, under StrictMode and behind a router.
+import { readFileSync } from 'node:fs';
+import { buffer } from 'node:stream/consumers';
+import type { Page } from 'playwright-core';
+import { expect, onTestFinished, test } from 'vitest';
+import * as Y from 'yjs';
+import { EVENTUALLY } from '../../../../test-support/browsers/chromium-fixture.ts';
+import { DiskProfiles } from '../../../../test-support/browsers/disk-profiles.ts';
+import { buildApp } from '../../../../test-support/guide-app.ts';
+import { Site } from '../../../../test-support/site.ts';
+import { readSnippet } from '../../../../test-support/snippet.mjs';
+import { mergeSave } from '../../src/index.ts';
+
+const MAIN = `
+  import { useNode } from '@doyen/react';
+  import { createContext, StrictMode, useContext } from 'react';
+  import { createRoot } from 'react-dom/client';
+  import { createBrowserRouter, Link, RouterProvider, useParams } from 'react-router';
+  import { useDocument } from './use-document.ts';
+
+  globalThis.token = 'first';
+  globalThis.documents = [];
+  const user = { id: 'ada', getToken: async () => token };
+  const NodeContext = createContext(null);
+
+  function Editor() {
+    const open = useDocument(useContext(NodeContext), useParams().id, user);
+    if (!open) return null;
+    const { provider: { doc }, saving } = open;
+    documents.push(new WeakRef(doc));
+    const text = doc.getText('text');
+    return <>
+      <output>{saving.error?.code ?? saving.status}</output>
+      <button onClick={() => text.insert(text.length, 'x')}>Type</button>
+      <Link to="/one">one</Link> <Link to="/two">two</Link>
+    </>;
+  }
+
+  const router = createBrowserRouter([{ path: '/:id', element: <Editor /> }]);
+  const App = () => <NodeContext value={useNode('team')}><RouterProvider router={router} /></NodeContext>;
+  createRoot(document.querySelector('main')).render(<StrictMode><App /></StrictMode>);`;
+
+const KEEP_COPY = new URL('../../../../examples/yjs-editor/keep-copy.ts', import.meta.url);
+
+const app = await buildApp(
+  {
+    'main.tsx': MAIN,
+    'use-document.ts': readSnippet('docs/guide/yjs-editor.md', '// use-document.ts'),
+    'keep-copy.ts': readFileSync(KEEP_COPY, 'utf8'),
+  },
+  '<main></main>',
+);
+
+const worker = await buildApp(
+  {
+    'main.tsx': `
+      import { join } from '@doyen/core/tabs';
+      import { autosave, doyenProvider } from '@doyen/yjs';
+      import * as Y from 'yjs';
+
+      join({ cluster: 'worker' }).then((node) => {
+        const doc = new Y.Doc();
+        const url = '/documents/worker';
+        const send = (url, init) => fetch(url, { ...init, headers: { authorization: 'Bearer first' } });
+        autosave(doyenProvider(doc, { node, room: 'worker' }), { url, fetch: send })
+          .once('status', () => doc.getText('text').insert(0, 'from a worker'));
+      });`,
+  },
+  '',
+);
+
+async function start(serveApp = app) {
+  const server = { token: 'first', documents: new Map<string, Uint8Array>() };
+  const site = await Site.listen(async (request, response) => {
+    const [, id] = /^\/documents\/(\w+)$/.exec(request.url ?? '') ?? [];
+    if (!id) return serveApp(request, response);
+    const body = await buffer(request).catch(() => new Uint8Array());
+    if (request.headers.authorization !== `Bearer ${server.token}`) {
+      return void response.writeHead(401).end();
+    }
+
+    const merged = mergeSave(server.documents.get(id) ?? null, body);
+    if (merged) server.documents.set(id, merged.stored);
+    response.writeHead(merged ? 200 : 400).end(merged?.reply);
+  });
+
+  const profiles = new DiskProfiles();
+  const context = await profiles.newContext({ baseURL: site.origin });
+  const problems: string[] = [];
+  context.on('weberror', (event) => problems.push(String(event.error())));
+  onTestFinished(async () => {
+    await profiles.close();
+    await site.close();
+    expect(problems).toEqual([]);
+  });
+
+  const stored = (id: string) =>
+    expect.poll(() => {
+      const doc = new Y.Doc();
+      Y.applyUpdate(doc, server.documents.get(id) ?? Y.encodeStateAsUpdate(doc));
+      return doc.getText('text').toString();
+    }, EVENTUALLY);
+  const open = async (path: string) => {
+    const tab = await context.newPage();
+    await tab.goto(path);
+    return tab;
+  };
+  return { server, context, stored, open };
+}
+
+const click = (tab: Page, text: string) => tab.getByText(text, { exact: true }).click();
+const statusOf = (tab: Page) => expect.poll(() => tab.textContent('output'), EVENTUALLY);
+
+test('Y57: a document that is left while offline is saved later, and then freed', async () => {
+  const { context, stored, open } = await start();
+  const tab = await open('/one');
+  await statusOf(tab).toBe('saved');
+
+  await context.setOffline(true);
+  await click(tab, 'Type');
+  await click(tab, 'two');
+  await statusOf(tab).toBe('save-failed');
+  await context.setOffline(false);
+  await stored('one').toBe('x');
+  await statusOf(tab).toBe('saved');
+
+  // React keeps a component's previous state until it renders again.
+  await click(tab, 'Type');
+  await stored('two').toBe('x');
+  const countDocuments = async () => {
+    await tab.requestGC();
+    return tab.evaluate('new Set(documents.flatMap((each) => each.deref() ?? [])).size');
+  };
+  await expect.poll(countDocuments, EVENTUALLY).toBe(1);
+});
+
+test('Y53, Y57: an expired token is an error, and a refused document is saved at its next visit', async () => {
+  const { server, stored, open } = await start();
+  const tab = await open('/one');
+  await statusOf(tab).toBe('saved');
+
+  server.token = 'second';
+  await click(tab, 'Type');
+  await statusOf(tab).toBe('access-denied');
+  await tab.evaluate("token = 'second'");
+  await statusOf(tab).toBe('saved');
+  await stored('one').toBe('x');
+
+  server.token = 'third';
+  await click(tab, 'Type');
+  const refusal = tab.waitForEvent('console', (line) => line.text().includes('document "one"'));
+  await click(tab, 'two');
+  await refusal;
+  await tab.evaluate("token = 'third'");
+  await click(tab, 'one');
+  await stored('one').toBe('xx');
+});
+
+test('Y50: works in a worker', async () => {
+  const { stored, open } = await start((request, response) =>
+    request.url === '/' ? void response.end() : worker(request, response),
+  );
+  const tab = await open('/');
+  await tab.evaluate("globalThis.worker = new Worker('/main.js', { type: 'module' }); null");
+  await stored('worker').toBe('from a worker');
+});
