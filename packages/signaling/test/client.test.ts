@@ -275,6 +275,15 @@ describe('reconnecting', () => {
     expect(FakeSocket.made.length).toBe(count);
   });
 
+  test('B11: a pause while connecting is not blamed on the server', async () => {
+    const client = await connect();
+    const socket = FakeSocket.last;
+    // Fake timers cannot pause, so this shows that the timer which is overdue first ends nothing.
+    await vi.advanceTimersToNextTimerAsync();
+    socket.admit();
+    expect(client.state).toBe('ready');
+  });
+
   test('S12: ignores a ready that no welcome has preceded, and tries again later', async () => {
     const client = await connect();
     const socket = FakeSocket.last;

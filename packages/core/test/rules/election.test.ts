@@ -233,6 +233,16 @@ describe('preemption and loss', () => {
     },
   );
 
+  it('E9: a pause does not use up the time in which a newcomer looks for others', async () => {
+    const sim = await settled();
+    const newcomer = sim.add('n4');
+    for (const id of ['n1', 'n2', 'n3']) sim.net.cut('n4', id);
+    sim.pause('n4');
+    await sim.run(15_000);
+    sim.resume('n4');
+    expect(await sim.runUntil(() => newcomer.state === 'joined')).toBeCloseTo(3000, -2);
+  });
+
   it('E9: a lone node leads immediately when discovery finds no peers', async () => {
     const sim = cluster({ nodes: 1 });
     const elapsed = await sim.runUntil(() => sim.node('n1').leadership.isSelf);
