@@ -1,14 +1,24 @@
 import { ALARM_CLOCK, type DoyenError, setDeadline, withResolvers } from '@doyen/core/internal';
 import { timeoutError } from './endpoint.ts';
 
-/** Makes one attempt to save at a time, and remembers how the last ones went. */
+interface Attempt {
+  /** Settles when the attempt ends, or rejects once it is overdue. */
+  readonly outcome: Promise<void>;
+  /** Whether it has taken 10 s. It goes on, because it may only be slow. */
+  isOverdue: boolean;
+}
+
+/** Runs the attempts to save, and remembers how the last ones went. */
 export class Attempts {
-  /** The outcome of the running attempt. It rejects after 10 s, although the attempt goes on. */
-  pending: Promise<void> | undefined;
-  /** Set from a failure or a timeout until saving works again. */
+  current: Attempt | undefined;
+  /** The failure to show. Set until saving works again, here or on another member. */
   error: DoyenError | undefined;
+  /** How many of this page's own attempts have failed in a row. */
   failureCount = 0;
-  endedAt = -Infinity;
+  /** When the last attempt ended, and how long it took. */
+  last: { readonly endedAt: number; readonly durationMs: number } | undefined;
+  /** Whether another member has saved since this page's last failure. */
+  #isExcused = false;
   readonly #save: () => Promise<void>;
   readonly #onChange: () => void;
 
@@ -18,46 +28,51 @@ export class Attempts {
     this.#onChange = onChange;
   }
 
-  /** Starts an attempt, unless one is running. A caller may ignore the outcome. */
+  /**
+   * Starts an attempt, unless one is running. One that is overdue is replaced, or a lost request
+   * would hold up `flush()` although the server is well. A caller may ignore the outcome.
+   */
   start(): Promise<void> {
-    if (this.pending) return this.pending;
+    if (this.current && !this.current.isOverdue) return this.current.outcome;
 
-    const { promise, resolve, reject } = withResolvers<void>();
+    const { promise: outcome, resolve, reject } = withResolvers<void>();
     // `error` reports a failure that nobody awaits.
-    promise.catch(() => undefined);
-    this.pending = promise;
-    void this.#run(reject).then(resolve);
-    return promise;
+    outcome.catch(() => undefined);
+    this.current = { outcome, isOverdue: false };
+    void this.#run(this.current, reject).then(resolve);
+    return outcome;
   }
 
-  /** Forgets the failures, because saving has worked, here or on another member. */
-  recover(): void {
+  /**
+   * Hides the last failure and the next one, because another member is saving. A page that is
+   * logged out would otherwise alternate between `error` and `saved` while the others type.
+   */
+  excuse(): void {
+    this.#isExcused = this.error !== undefined || this.failureCount > 0;
     this.error = undefined;
-    this.failureCount = 0;
   }
 
-  async #run(reject: (error: DoyenError) => void): Promise<void> {
-    const fail = (error: DoyenError): void => {
-      this.error = error;
+  async #run(attempt: Attempt, reject: (error: DoyenError) => void): Promise<void> {
+    const startedAt = performance.now();
+    const onOverdue = (): void => {
+      attempt.isOverdue = true;
+      const error = timeoutError();
       reject(error);
-    };
-    const onSlow = (): void => {
-      fail(timeoutError());
+      if (!this.#isExcused) this.error = error;
       this.#onChange();
     };
-    const cancelDeadline = setDeadline(onSlow, SLOW_MS, ALARM_CLOCK);
+    const cancelDeadline = setDeadline(onOverdue, SLOW_MS, ALARM_CLOCK);
 
-    try {
-      await this.#save();
-      this.recover();
-    } catch (error) {
-      this.failureCount += 1;
-      fail(error as DoyenError);
-    }
-
+    const error = await this.#save().catch((failure: DoyenError) => failure);
     cancelDeadline();
-    this.pending = undefined;
-    this.endedAt = performance.now();
+    if (error) reject(error);
+    if (attempt !== this.current) return;
+
+    this.current = undefined;
+    this.last = { endedAt: performance.now(), durationMs: performance.now() - startedAt };
+    this.failureCount = error ? this.failureCount + 1 : 0;
+    this.error = error && !this.#isExcused ? error : undefined;
+    this.#isExcused = false;
     this.#onChange();
   }
 }

@@ -26,6 +26,8 @@ import { Saver } from './saver.ts';
  * are retried with backoff, and the browser warns before it closes a page whose own edits are
  * unsaved. It does not use `lead()`, so the node can have a job of its own.
  *
+ * A subdocument needs its own provider and `autosave()`.
+ *
  * @param provider - The document's provider. Every member that has its room open must save to the
  * same stored document, because they rely on each other's receipts.
  * @param options - Where and how to send requests.
@@ -57,7 +59,7 @@ export interface Autosave {
   /**
    * - `loading`: the server's copy has not arrived yet.
    * - `saving`: the server lacks some of this page's own edits, which include those that a local
-   *   copy has brought back.
+   *   copy or another provider has brought.
    * - `saved`: it has all of them. Other people's latest edits may still be on their way.
    * - `error`: loading or saving has failed, and is being retried.
    */
@@ -122,6 +124,7 @@ class AutosaveHandle
   #loading: Deferred<void> | undefined;
   /** The status, or the error's code, that was last reported. */
   #reported: string = 'loading';
+  #isReporting = false;
 
   constructor(provider: DoyenProvider, endpoint: Endpoint) {
     super();
@@ -157,7 +160,7 @@ class AutosaveHandle
     this.#loading ??= withResolvers();
     const { promise } = this.#loading;
     // After a new login, the next retry could be seconds away.
-    void this.#saver.attempts.start();
+    if (!this.#saver.attempts.current) void this.#saver.attempts.start();
     await abortable(promise, options.signal);
   }
 
@@ -179,12 +182,23 @@ class AutosaveHandle
   #onChange(): void {
     this.#settleLoading();
 
-    const { status, error } = this;
-    const state = error?.code ?? status;
-    if (state === this.#reported) return;
-    this.#reported = state;
+    // A listener may edit the document. If that change were emitted immediately, the remaining
+    // listeners would get the older status last, and could show `saved` over unsaved text.
+    if (this.#isReporting) return;
+    this.#isReporting = true;
+    while (!this.#saver.isClosed && this.#reported !== this.#state) this.#report();
+    this.#isReporting = false;
+  }
 
-    if (!this.#saver.isClosed && this._observers.has('status')) {
+  get #state(): string {
+    return this.error?.code ?? this.status;
+  }
+
+  #report(): void {
+    const { status, error } = this;
+    this.#reported = this.#state;
+
+    if (this._observers.has('status')) {
       isolate(() => this.emit('status', [{ status, error }]));
     } else if (error) {
       const text = `[doyen] ${error.code} in document "${this.#provider.room}": ${error.message}`;
@@ -194,8 +208,8 @@ class AutosaveHandle
 
   #settleLoading(): void {
     const { isLoaded, isClosed, attempts } = this.#saver;
-    // While an attempt is pending, the error is that of an earlier one, perhaps with an old login.
-    const isRefused = !attempts.pending && isRefusal(attempts.error);
+    // While an attempt is running, the error is that of an earlier one, perhaps with an old login.
+    const isRefused = !attempts.current && isRefusal(attempts.error);
     if (!isLoaded && !isClosed && !isRefused) return;
 
     if (isLoaded) this.#loading?.resolve();

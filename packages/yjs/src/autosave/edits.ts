@@ -63,7 +63,10 @@ export function updateBeyond(receipt: Edits, doc: Y.Doc): Uint8Array {
   return encodeBeyond(receipt, copy);
 }
 
-/** Yjs ends an update with every deletion that there has been. This keeps only the new ones. */
+/**
+ * An update consists of insertions followed by deletions, where Yjs lists every deletion that there
+ * has been. It has no option for that, so this replaces the second part with only the new ones.
+ */
 function encodeBeyond(receipt: Edits, doc: Y.Doc): Uint8Array {
   const update = Y.encodeStateAsUpdate(doc, Y.encodeStateVector(receipt.sv));
   const deletions = Y.createSnapshot(Y.decodeUpdate(update).ds, new Map());

@@ -13,7 +13,8 @@ import { decodeBody, encodeBody, REPLY, REQUEST } from './body.ts';
  * @param stored - The document as a Yjs update, or `null` for an empty one.
  * @param body - The request's raw body. A request that has none counts as malformed.
  * @returns `null` if the body is malformed, which deserves a 400. Otherwise:
- * - `stored` is the merged document, as a Yjs update without deleted content.
+ * - `stored` is the merged document, as a Yjs update. It has no deleted content, even if pages
+ *   use `gc: false`.
  * - `isChanged` is whether the request has added anything, so that it has to be stored.
  * - `reply` is the body of the response.
  * @throws TypeError if an argument is not binary, as when a body was parsed as text or JSON.

@@ -40,12 +40,14 @@ export class Saver implements SaveListener {
 
     const { doc, session } = provider;
     this.unsaved.add(Y.snapshot(doc), { isOwn: true });
-    // An `update` would not reach this listener if an earlier one threw, as y-indexeddb's can.
-    doc.on('afterTransaction', this.#onTransaction);
+    // An edit is recorded before any observer can call `flush()` or `destroy()`. Neither event is
+    // `update`, which would not get here if an earlier listener threw, as y-indexeddb's can.
+    doc.on('beforeObserverCalls', this.#record);
+    doc.on('afterTransaction', this.onChange);
     session.saveListeners.add(this);
 
     const { signal } = this.#end;
-    const online = () => this.attempts.error && void this.attempts.start();
+    const online = () => this.error && void this.attempts.start();
     watchPage({ visibility: this.#saveIfHidden, online }, signal);
     // A tab that is closed in the background gets no `visibilitychange`.
     globalThis.window?.addEventListener?.('pagehide', this.#saveIfHidden, { signal });
@@ -60,7 +62,7 @@ export class Saver implements SaveListener {
     const wanted = unsaved.all;
 
     // A request that is under way may lack the latest edits, so a second one may have to follow.
-    const earlier = attempts.pending?.catch(() => undefined);
+    const earlier = attempts.current?.outcome.catch(() => undefined);
     if (earlier && !unsaved.isSaved(wanted)) await abortable(earlier, signal);
     if (unsaved.isSaved(wanted)) return;
 
@@ -74,7 +76,8 @@ export class Saver implements SaveListener {
   /** Stops following the document, and starts to save the rest. */
   close(): void {
     this.isClosed = true;
-    this.#provider.doc.off('afterTransaction', this.#onTransaction);
+    this.#provider.doc.off('beforeObserverCalls', this.#record);
+    this.#provider.doc.off('afterTransaction', this.onChange);
     this.#provider.session.saveListeners.delete(this);
 
     if (this.unsaved.hasAny) void this.attempts.start();
@@ -83,9 +86,7 @@ export class Saver implements SaveListener {
 
     if (closedSavers.size > MAX_CLOSED_DOCUMENTS) {
       const [oldest = this] = closedSavers;
-      const text = `[doyen] autosave(): gave up on the closed document "${oldest.#provider.room}", because ${MAX_CLOSED_DOCUMENTS} newer ones are waiting to be saved too.`;
-      console.warn('%s', text);
-      oldest.#stop();
+      oldest.#giveUp(`${MAX_CLOSED_DOCUMENTS} newer ones are waiting to be saved too.`);
     }
   }
 
@@ -97,28 +98,30 @@ export class Saver implements SaveListener {
 
   onReceipt(news: Edits): void {
     const { unsaved } = this;
-    const { since } = unsaved;
+    const oldestBefore = unsaved.since;
     unsaved.extendReceipt(news);
     this.isLoaded ||= hasReached(this.#provider.doc, news.sv);
 
-    // A page that is not in charge may not send another request for hours. If only its own success
-    // ended its error, each keystroke after an outage would show that error again.
-    const isStuck = since !== undefined && unsaved.since === since;
-    if (this.isLoaded && !isStuck) this.attempts.recover();
+    // Otherwise a page that cannot reach the server itself would show an error at each keystroke.
+    const hasSavedOldest = oldestBefore === undefined || unsaved.since !== oldestBefore;
+    if (this.isLoaded && hasSavedOldest) this.attempts.excuse();
     this.onChange();
   }
 
-  onChange(): void {
-    const { pending, error } = this.attempts;
-    if (this.isClosed && (!this.unsaved.hasAny || (!pending && isRefusal(error)))) this.#stop();
+  readonly onChange = (): void => {
+    if (this.isClosed) {
+      const { current, error } = this.attempts;
+      if (!this.unsaved.hasAny) this.#stop();
+      else if (!current && error && isRefusal(error)) this.#giveUp(error.message);
+    }
+
     this.#schedule();
     this.#notify();
-  }
+  };
 
   /** Edits from a local copy count as the page's own, although their transaction is not `local`. */
-  readonly #onTransaction = (transaction: Y.Transaction): void => {
+  readonly #record = (transaction: Y.Transaction): void => {
     this.unsaved.add(editsOf(transaction), { isOwn: transaction.origin !== this.#provider });
-    this.onChange();
   };
 
   /** This may be the page's last task, so it cannot wait for a request that is under way. */
@@ -139,8 +142,8 @@ export class Saver implements SaveListener {
   async #save(): Promise<void> {
     const shown = Y.snapshot(this.#provider.doc);
 
-    // Without a receipt, the first request only loads. A page that began by sending its whole copy
-    // could never open a document that has outgrown the endpoint's limit on a request.
+    // Without a receipt, assume that the server has everything, so that the request only loads. A
+    // page that sent its whole copy could never open a document that exceeds the endpoint's limit.
     let receipt = await this.#exchange(this.unsaved.receipt ?? shown, shown);
     if (!covers(receipt, shown)) receipt = await this.#exchange(receipt, shown);
 
@@ -163,7 +166,8 @@ export class Saver implements SaveListener {
 
     // Members have loaded the older deletions themselves, which can be 100 kB. One that has missed
     // some finds that the receipt does not cover its edits, and sends a request of its own.
-    const news = without(receipt, this.unsaved.receipt ?? receipt);
+    const previous = this.unsaved.receipt;
+    const news = previous ? without(receipt, previous) : Y.emptySnapshot;
     session.sendReceipt(Y.createSnapshot(news.ds, receipt.sv));
 
     // The receipt comes first, so that the reply's edits are not taken for unsaved ones.
@@ -195,7 +199,7 @@ export class Saver implements SaveListener {
   }
 
   #schedule(): void {
-    const isWaiting = !this.attempts.pending && !this.#end.signal.aborted;
+    const isWaiting = !this.attempts.current && !this.#end.signal.aborted;
     const at = isWaiting ? this.#nextRequestAt : undefined;
     if (at === this.#next?.at) return;
 
@@ -211,11 +215,20 @@ export class Saver implements SaveListener {
     return nextRequestAt({
       isInCharge: this.isClosed || session.isAlone || node.leadership.current?.id === node.id,
       jitter: this.#jitter,
-      attemptedAt: this.attempts.endedAt,
+      last: this.attempts.last,
       failureCount: this.attempts.failureCount,
       unsavedSince: this.unsaved.since,
       receiptAt: this.unsaved.receiptAt,
     });
+  }
+
+  #giveUp(reason: string): void {
+    if (this.#end.signal.aborted) return;
+    console.warn(
+      '%s',
+      `[doyen] The closed document "${this.#provider.room}" was not saved: ${reason}`,
+    );
+    this.#stop();
   }
 
   #stop(): void {

@@ -4,8 +4,8 @@ export interface ScheduleFacts {
   readonly isInCharge: boolean;
   /** The page's own number in [0, 1), so that one page's receipt spares the others a request. */
   readonly jitter: number;
-  /** When its last attempt ended, or `-Infinity` before the first. */
-  readonly attemptedAt: number;
+  /** Its last attempt, if it has made one. */
+  readonly last: { readonly endedAt: number; readonly durationMs: number } | undefined;
   /** How many attempts in a row have failed. */
   readonly failureCount: number;
   /** When the oldest unsaved edit reached the page, if there is one. */
@@ -19,22 +19,27 @@ export interface ScheduleFacts {
  * not in charge wait longer, so the leader's receipt normally leaves them nothing to do.
  */
 export function nextRequestAt(facts: ScheduleFacts): number {
-  const { isInCharge, jitter, attemptedAt, failureCount, unsavedSince, receiptAt } = facts;
+  const { isInCharge, jitter, last, failureCount, unsavedSince, receiptAt } = facts;
   const patienceMs = isInCharge ? 0 : PATIENCE_MS + jitter * SAVE_MS;
 
   // The first request loads the document, and does not wait for an election.
-  if (attemptedAt === -Infinity) return attemptedAt;
+  if (!last) return -Infinity;
 
   if (failureCount > 0) {
     const backoffMs = Math.min(SAVE_MS * 2 ** failureCount, MAX_RETRY_MS);
-    return attemptedAt + backoffMs + patienceMs;
+    return last.endedAt + backoffMs + patienceMs;
   }
+
+  if (unsavedSince === undefined) return Math.max(last.endedAt, receiptAt) + POLL_MS + patienceMs;
 
   // This counts from the oldest unsaved edit instead of the last receipt. A leader that never gets
   // this page's edit would otherwise postpone its saving forever.
-  if (unsavedSince !== undefined) return Math.max(attemptedAt, unsavedSince) + SAVE_MS + patienceMs;
+  const dueAt = Math.max(last.endedAt, unsavedSince) + SAVE_MS + patienceMs;
 
-  return Math.max(attemptedAt, receiptAt) + POLL_MS + patienceMs;
+  // A slow server makes the leader's receipts late. If every page then kept saving, their requests
+  // would keep it slow, so they rest after a slow attempt.
+  const restMs = isInCharge ? 0 : Math.min(REST_FACTOR * last.durationMs, MAX_REST_MS);
+  return Math.max(dueAt, last.endedAt + restMs);
 }
 
 const SAVE_MS = 1000;
@@ -43,3 +48,5 @@ const PATIENCE_MS = 2000;
 /** An idle page still fetches what was saved by people whom no member can reach. */
 const POLL_MS = 10_000;
 const MAX_RETRY_MS = 8000;
+const REST_FACTOR = 4;
+const MAX_REST_MS = 15_000;

@@ -63,7 +63,7 @@ describe('flush()', () => {
   test.each([
     [401, 'access-denied', 100],
     ['offline', 'save-failed', 100],
-    ['hang', 'timeout', 10_100],
+    ['hang', 'timeout', 20_100],
   ] as const)('Y56: rejects on %s with %s, within %d ms', async (condition, code, withinMs) => {
     const office = await Office.start({ nodes: 1 });
     const [editor] = await office.openAll('n1');
@@ -75,6 +75,28 @@ describe('flush()', () => {
     const startedAt = office.sim.now;
     expect(await office.outcomeOf(editor.saving.flush())).toBe(code);
     expect(office.sim.now - startedAt).toBeLessThan(withinMs);
+  });
+});
+
+describe.each(['flush', 'destroy'] as const)('%s()', (method) => {
+  test('Y56: does not wait for a request that was lost', async () => {
+    const office = await Office.start({ nodes: 1 });
+    const [editor] = await office.openAll('n1');
+    office.condition = 'hang';
+    editor.type('text');
+    await office.until(editor, 'timeout');
+
+    office.condition = 'ok';
+    void editor.act(() => editor.saving[method]());
+    expect(await office.untilStored('text')).toBeLessThan(100);
+  });
+
+  test('Y56: saves the edit whose observer calls it', async () => {
+    const office = await Office.start({ nodes: 1 });
+    const [editor] = await office.openAll('n1');
+    editor.text.observe(() => void editor.saving[method]());
+    editor.type('text');
+    expect(await office.untilStored('text')).toBeLessThan(100);
   });
 });
 
@@ -115,6 +137,7 @@ describe('closing a document', () => {
     const [editor] = await office.openAll('n1');
     office.condition = 403;
     editor.type('text');
+    await office.until(editor, 'access-denied');
     editor.act(() => editor.doc.destroy());
     await office.sim.run(100);
     expect([timerCount('n1'), warn.mock.calls.length]).toEqual([0, 1]);

@@ -29,6 +29,8 @@ export class Office {
   condition: Condition = 'ok';
   latencyMs = 20;
   maxBytes = Infinity;
+  /** For how long each request locks the server, and until when it is locked. */
+  readonly lock = { eachMs: 0, until: 0 };
   readonly #editors: Editor[] = [];
 
   /** Resolves once `n1` leads. */
@@ -119,6 +121,10 @@ export class Office {
     this.requests.push({ id, room, at: sim.now, bytes: body.length, init });
 
     await sim.sleep(this.latencyMs);
+    if (this.lock.eachMs > 0) {
+      this.lock.until = Math.max(this.lock.until, sim.now) + this.lock.eachMs;
+      await sim.sleep(this.lock.until - sim.now);
+    }
     const condition = this.conditions.get(id) ?? this.condition;
     const response = this.#handle(condition, room, body);
 

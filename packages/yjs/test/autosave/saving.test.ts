@@ -96,18 +96,25 @@ describe('who saves', () => {
     expect(office.requests.filter(({ id }) => id === 'n2')).toEqual([]);
   });
 
+  const slow = (durationMs: number) => ({ last: { endedAt: 0, durationMs }, unsavedSince: 0 });
+
   test.each([
-    ['loads immediately', { attemptedAt: -Infinity, isInCharge: false }, -Infinity],
+    ['loads immediately', { last: undefined, isInCharge: false }, -Infinity],
     ['saves a second after an edit', { unsavedSince: 500 }, 1500],
     ['saves a second after the last save', { unsavedSince: -500 }, 1000],
     ['leaves time to the leader', { unsavedSince: 500, isInCharge: false }, 4000],
+    ['rests after a slow save', { ...slow(2000), isInCharge: false }, 8000],
+    ['rests up to a limit', { ...slow(9000), isInCharge: false }, 15_000],
+    ['does not rest if it is in charge', slow(2000), 1000],
     ['polls', { receiptAt: 300 }, 10_300],
     ['leaves polling to the leader', { receiptAt: 300, isInCharge: false }, 12_800],
     ['backs off', { failureCount: 1, unsavedSince: 0 }, 2000],
     ['backs off up to a limit', { failureCount: 2000 }, 8000],
   ])('Y52: a page %s', (_, facts, expected) => {
-    const idle = { isInCharge: true, jitter: 0.5, attemptedAt: 0, failureCount: 0, receiptAt: 0 };
-    expect(nextRequestAt({ ...idle, unsavedSince: undefined, ...facts })).toBe(expected);
+    const idle = { isInCharge: true, jitter: 0.5, failureCount: 0, receiptAt: 0 };
+    expect(nextRequestAt({ ...idle, ...slow(0), unsavedSince: undefined, ...facts })).toBe(
+      expected,
+    );
   });
 });
 
@@ -172,6 +179,17 @@ describe('the status', () => {
     await office.untilStored('text');
   });
 
+  test('Y50: reaches every listener in order, even if one of them edits', async () => {
+    const office = await Office.start({ nodes: 1 });
+    const editor = office.open('n1');
+    editor.saving.once('status', () => editor.type('Template'));
+    const shown: string[] = [];
+    editor.saving.on('status', ({ status }) => shown.push(status));
+
+    await office.untilStored('Template');
+    expect(shown).toEqual(['saved', 'saving']);
+  });
+
   test('Y50: loaded text cannot be undone', async () => {
     const office = await Office.start({ nodes: 1 });
     office.documents.set('notes', Y.encodeStateAsUpdate(documentWith('Title')));
@@ -228,6 +246,22 @@ describe('failures', () => {
     author.statuses.length = 0;
     await typeFor(office, [author], 5000);
     expect(author.statuses).not.toContain('save-failed');
+  });
+
+  test('Y53: a leader that is logged out backs off, and does not flicker while others save', async () => {
+    const office = await Office.start();
+    const [leader, author] = await office.openAll('n1', 'n2');
+    office.conditions.set('n1', 401);
+    await typeFor(office, [author], 15_000);
+    [leader.statuses.length, office.requests.length] = [0, 0];
+
+    await typeFor(office, [author], 60_000);
+    expect(leader.statuses).toEqual([]);
+    expect(office.requests.filter(({ id }) => id === 'n1').length).toBeLessThanOrEqual(8);
+
+    office.condition = 'offline';
+    await typeFor(office, [author], 20_000);
+    expect(leader.saving.status).toBe('error');
   });
 
   test('Y53: retries back off, however much is typed', async () => {
