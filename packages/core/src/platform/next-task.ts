@@ -1,4 +1,3 @@
-import { setDeadline } from '../base/within.ts';
 import { isBrowser } from './runtime.ts';
 
 /** Runs `callback` in a later task. Unlike a timer, a message is not throttled in hidden pages. */
@@ -28,16 +27,16 @@ export function nextTask(callback: () => void): void {
  */
 export function postTask(channel: MessageChannel, callback: (isLost: boolean) => void): void {
   const run = (isLost: boolean): void => {
-    cancelDeadline?.();
+    clearTimeout(timer);
     channel.port1.onmessage = null;
     callback(isLost);
   };
 
   // Only browsers lose messages. Elsewhere, the timer would show in an application's unit tests.
-  const cancelDeadline = isBrowser() ? setDeadline(() => run(true), LOST_MS) : undefined;
+  const timer = isBrowser() ? setTimeout(() => run(true), LOST_MS) : undefined;
   channel.port1.onmessage = () => run(false);
   channel.port2.postMessage(null);
 }
 
 /** A message takes about a millisecond. If every one is lost, a call takes several of these. */
-const LOST_MS = 200;
+const LOST_MS = 500;

@@ -55,3 +55,23 @@ it('B11: a deadline expires even if every timer is late', async () => {
   sim.throttle('n1', 60_000);
   expect(await untilExpired()).toBeLessThanOrEqual(5 * 60_000);
 });
+
+it('B11: a step that was late sets the next one from a new task, which can be canceled too', () => {
+  const [alarms, tasks]: [(() => void)[], (() => void)[]] = [[], []];
+  let now = 0;
+  const cancel = setDeadline(vi.fn(), DEADLINE_MS, {
+    now: () => now,
+    alarm: (callback) => {
+      alarms.push(callback);
+      return vi.fn();
+    },
+    nextTask: (task) => void tasks.push(task),
+  });
+
+  now = 2000;
+  alarms.shift()?.();
+  expect([alarms.length, tasks.length]).toEqual([0, 1]);
+  cancel();
+  tasks.shift()?.();
+  expect(alarms).toEqual([]);
+});

@@ -84,7 +84,8 @@ async function isHeld(locks: Locks, lock: string): Promise<boolean> {
 
 function platform(): { readonly storage: Storage; readonly locks: Locks } {
   const locks = webLocks();
-  if (!locks) throw unsupported('Web Locks are unavailable. Serve the page over HTTPS');
+  if (!locks)
+    throw unsupported('Web Locks are unavailable, as over plain HTTP or in Lockdown Mode');
   try {
     if (globalThis.sessionStorage) return { storage: sessionStorage, locks };
   } catch (error) {
