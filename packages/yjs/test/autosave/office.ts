@@ -2,7 +2,7 @@ import { onTestFinished, vi } from 'vitest';
 import * as Y from 'yjs';
 import { type Autosave, autosave, mergeSave } from '../../src/index.ts';
 import { ProviderCluster, type ProviderClusterOptions, type Tab } from '../provider-cluster.ts';
-import { runAs } from '../virtual-platform.ts';
+import { currentTab, runAs } from '../virtual-platform.ts';
 
 /** How the endpoint treats a request: it works, fails in some way, or answers with a status. */
 export type Condition = 'ok' | 'offline' | 'hang' | 'lose-reply' | number | (() => Response);
@@ -43,6 +43,8 @@ export class Office {
 
   private constructor(options: ProviderClusterOptions) {
     this.cluster = new ProviderCluster(options);
+    vi.stubGlobal('MessageChannel', ChannelOfTab);
+
     // Each page's jitter then follows from the seed.
     let state = options.seed ?? 1;
     vi.spyOn(Math, 'random').mockImplementation(() => {
@@ -158,6 +160,18 @@ export class Office {
     this.cluster.close();
     vi.restoreAllMocks();
   }
+}
+
+const RealChannel = MessageChannel;
+
+/**
+ * After a pause, a deadline continues in a new task, and a real one could come virtual minutes
+ * later. The simulator itself runs in no tab, and needs a real channel.
+ */
+function ChannelOfTab() {
+  if (!currentTab()) return new RealChannel();
+  const port1 = { onmessage: () => undefined, close: () => undefined };
+  return { port1, port2: { postMessage: () => setTimeout(() => port1.onmessage()) } };
 }
 
 /** Returns a stored document in which every other character has been deleted. */
