@@ -6,7 +6,7 @@ import { basename, join } from 'node:path';
 import { build } from 'esbuild';
 import type { Page } from 'playwright-core';
 import { createServer, type ViteDevServer } from 'vite';
-import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocketServer } from 'ws';
 import {
   ChromiumFixture,
@@ -59,6 +59,7 @@ beforeAll(async () => {
     },
   });
   await vite.listen();
+  await untilWatching();
   browser = await ChromiumFixture.launch(vite.resolvedUrls?.local[0] ?? '', 'render');
 });
 
@@ -73,6 +74,19 @@ afterAll(async () => {
   await vite?.close();
   await rm(root, { recursive: true, force: true });
 });
+
+/** The watcher never reports a file that is written while it is still starting. */
+async function untilWatching(): Promise<void> {
+  const onUpdate = vi.fn();
+  updates.once('probe.js', onUpdate);
+  const isNoticed = async () => {
+    if (onUpdate.mock.calls.length > 0) return true;
+    await writeFile(join(root, 'probe.js'), `// ${Date.now()}`);
+    return false;
+  };
+  // Vite reports a file only once it has stopped changing.
+  await vi.waitUntil(isNoticed, { ...EVENTUALLY, interval: 500 });
+}
 
 /**
  * Writes a file, and waits until Vite has noticed. If a page imported a new file before the watcher
