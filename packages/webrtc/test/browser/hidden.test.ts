@@ -32,7 +32,7 @@ describe('a hidden tab with timers throttled to once a minute', { timeout: 150_0
   let node: DoyenNode | undefined;
 
   beforeAll(async () => {
-    [chromium, site] = await Promise.all([launchChromium(), serveApp()]);
+    [chromium, site] = await Promise.all([launchChromium({ isOnDisk: false }), serveApp()]);
     [one, two, strict] = await Promise.all([openHidden(), openHidden(), openHidden()]);
   });
 

@@ -198,7 +198,7 @@ export function setUpOffices(
   let pages: Awaited<ReturnType<typeof bundleApp>>;
   beforeAll(async () => {
     pages = await servePages();
-    chromium = await launchChromium({ throttleAfterS, needsVisibility, canPrint });
+    chromium = await launchChromium({ throttleAfterS, needsVisibility, canPrint, isOnDisk: false });
   });
   afterEach(async () => {
     await chromium.closeTabs();
