@@ -59,7 +59,8 @@
  *
  * Browser:
  * - `no-web-locks`: Web Locks are unavailable, so failover after a crash takes seconds. Serve the
- *   page over HTTPS, if it is not. In Node, where this is expected, call `leave()` before a thread exits.
+ *   page over HTTPS. In Lockdown Mode this is expected, and also in Node, where you should call
+ *   `leave()` before a thread exits.
  * - `no-worker-timers`: the timer worker was blocked, so hidden pages are throttled. Allow
  *   `worker-src blob:` and the Trusted Types policy `doyen`, or call `setTimerWorker()`.
  *

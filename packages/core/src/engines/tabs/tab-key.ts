@@ -84,8 +84,10 @@ async function isHeld(locks: Locks, lock: string): Promise<boolean> {
 
 function platform(): { readonly storage: Storage; readonly locks: Locks } {
   const locks = webLocks();
-  if (!locks)
+  if (!locks) {
     throw unsupported('Web Locks are unavailable, as over plain HTTP or in Lockdown Mode');
+  }
+
   try {
     if (globalThis.sessionStorage) return { storage: sessionStorage, locks };
   } catch (error) {
