@@ -3,6 +3,7 @@ import { transformSync } from 'esbuild';
 import { describe, expect, test, vi } from 'vitest';
 import { cluster, leaderOf } from '../../../../test-support/simulated-cluster.ts';
 import { readSnippet } from '../../../../test-support/snippet.mjs';
+import { read } from '../../../../test-support/source.ts';
 import { type Shared, shared } from '../../src/features/shared/index.ts';
 import type { DoyenNode, Work } from '../../src/index.ts';
 import { fakeTabsAndTime } from '../shared/fake-time.ts';
@@ -23,7 +24,9 @@ const FAILURES: Record<string, Fetch> = {
 
 const JOBS = [
   { name: "the README's job", code: readSnippet('README.md', '.lead('), everyMs: 30_000 },
+  { name: "the home page's job", code: readSnippet('docs/index.md', '.lead('), everyMs: 30_000 },
   { name: "the guide's job", code: readSnippet(GUIDE, 'checkMail('), everyMs: 30_000 },
+  { name: 'the daily job', code: readSnippet(GUIDE, 'sendDigest('), everyMs: 60_000 },
   {
     name: "a replica's job",
     code: `${readSnippet('docs/guide/edge-workers.md', 'function checkMail')}
@@ -34,30 +37,57 @@ const JOBS = [
     name: "the React guide's job",
     code: `${readSnippet('docs/guide/frameworks.md', 'function KeepAlive')} KeepAlive();`,
     everyMs: 5000,
+    ignoresBody: true,
   },
+  {
+    name: "the editor's job",
+    code: readSnippet('docs/guide/yjs-editor.md', '/versions'),
+    everyMs: 60_000,
+    ignoresBody: true,
+  },
+  ...['core/src/node/leadership.ts', 'core/src/node/term.ts', 'react/src/use-lead.ts'].map(
+    (file) => ({ name: `the job of ${file}`, code: readExample(file), everyMs: 30_000 }),
+  ),
 ];
 
-describe.each(Object.entries(FAILURES))('with %s', (_, respond) => {
-  test.each(JOBS)('$name keeps its pace', async ({ code, everyMs }) => {
+describe.each(['tabs', 'mesh'] as const)('in a cluster of %s', (engine) => {
+  test.each(JOBS)('$name leaves a member whose login has expired', async ({ code, everyMs }) => {
+    const sim = cluster({ engine, nodes: 3 });
+    const requests = await runJob(sim, code, async (id) => {
+      const isExpired = id === requests[0]?.id;
+      return Response.json({}, { status: isExpired ? 401 : 200 });
+    });
+
+    await sim.runUntil(() => requests.length === 6, { withinMs: 7 * everyMs + 15_000 });
+    const [broken, , , healthy] = requests.map(({ id }) => id);
+    expect(healthy).not.toBe(broken);
+    expect(requests.slice(3).map(({ id }) => id)).toEqual([healthy, healthy, healthy]);
+  });
+});
+
+test.each([
+  { minutes: 29, members: 2 },
+  { minutes: 30, members: 1 },
+])('a job that fails every $minutes minutes is tried on $members', async ({ minutes, members }) => {
+  const everyMs = minutes * 60_000;
+  const code = readSnippet(GUIDE, 'checkMail(').replace('30_000', `${everyMs}`);
+  const sim = cluster({ engine: 'tabs', nodes: 2 });
+  const requests = await runJob(sim, code, async () => Response.json({}, { status: 401 }));
+
+  await sim.runUntil(() => requests.length === 4, { withinMs: 4 * everyMs });
+  expect(new Set(requests.map(({ id }) => id)).size).toBe(members);
+});
+
+describe.each(Object.entries(FAILURES))('with %s', (failure, respond) => {
+  const jobs = JOBS.filter((job) => !('ignoresBody' in job && failure === 'a login page'));
+
+  test.each(jobs)('$name keeps its pace while the members take turns', async (job) => {
     const sim = cluster({ engine: 'tabs', nodes: 2 });
-    const times: number[] = [];
-    const fetch: Fetch = (url, init) => {
-      times.push(sim.now);
-      return respond(url, init);
-    };
+    const requests = await runJob(sim, job.code, (_, init) => respond('', init));
 
-    const signals = signalsOn((ms) => sim.sleep(ms));
-    for (const id of sim.ids) {
-      await evaluate(code, {
-        ...importsOf(sim.node(id)),
-        fetch,
-        AbortSignal: signals,
-        checkMail: async () => (await fetch('', { signal: signals.timeout(10_000) })).json(),
-      });
-    }
-
-    await sim.runUntil(() => times.length === 3, { withinMs: 100_000 });
-    expect(shortestGap(times)).toBeGreaterThanOrEqual(everyMs);
+    await sim.runUntil(() => requests.length === 8, { withinMs: 8 * (job.everyMs + 20_000) });
+    expect(shortestGap(requests.map(({ at }) => at))).toBeGreaterThanOrEqual(job.everyMs);
+    expect(new Set(requests.map(({ id }) => id))).toEqual(new Set(sim.ids));
   });
 
   test('the shared poll keeps its pace and its last result, and recovers', async () => {
@@ -145,6 +175,49 @@ test('a daily job runs once a day, through a rolling deploy, a failure and an ou
   expect(runs).toEqual(['20001 failed', '20001 sent']);
 });
 
+/** Starts a printed job on every member, and returns the list to which its requests are added. */
+async function runJob(
+  sim: ReturnType<typeof cluster>,
+  code: string,
+  respond: (memberId: string, init: { signal: AbortSignal }) => Promise<Response>,
+) {
+  const requests: { id: string; at: number }[] = [];
+  const signals = signalsOn((ms) => sim.sleep(ms));
+
+  for (const id of sim.ids) {
+    const fetch: Fetch = (_, init) => {
+      requests.push({ id, at: sim.now });
+      return respond(id, init);
+    };
+    // This stands in for the functions that a snippet leaves to its reader.
+    const request = async () => {
+      const response = await fetch('', { signal: signals.timeout(10_000) });
+      if (!response.ok) throw new Error(`HTTP ${response.status}`);
+      return response.json();
+    };
+
+    await evaluate(code, {
+      ...importsOf(sim.node(id)),
+      fetch,
+      AbortSignal: signals,
+      checkMail: request,
+      sendDigest: request,
+      db: { get: vi.fn(), set: vi.fn() },
+      saving: { flush: vi.fn() },
+      id: 'notes',
+    });
+  }
+  return requests;
+}
+
+/** Returns the example with a loop from the doc comments of a package's file. */
+function readExample(file: string): string {
+  const examples = [...read(`packages/${file}`).matchAll(/@example\n(.*?)\*\//gs)];
+  const example = examples.find(([, code]) => code?.includes('while (true)'))?.[1];
+  if (!example) throw new Error(`${file} has no example with a loop`);
+  return example.replace(/^ *\*/gm, '');
+}
+
 /** Runs a snippet with the values in `scope` in place of its imports and globals. */
 function evaluate(snippet: string, scope: object) {
   const body = snippet.replace(/^import .*|^export /gm, '');
@@ -156,6 +229,7 @@ function evaluate(snippet: string, scope: object) {
 function importsOf(node: DoyenNode) {
   return {
     node,
+    leadership: node.leadership,
     join: async () => node,
     useNode: () => node,
     useLead: (_: DoyenNode, work: Work) => node.leadership.lead(work),
@@ -167,7 +241,6 @@ function importsOf(node: DoyenNode) {
 /** The real `AbortSignal.timeout()` follows neither the simulator nor fake timers. */
 function signalsOn(sleep: (ms: number) => Promise<unknown>) {
   return {
-    any: (signals: AbortSignal[]) => AbortSignal.any(signals),
     timeout(ms: number): AbortSignal {
       const controller = new AbortController();
       void sleep(ms).then(() => controller.abort(new DOMException('Timed out', 'TimeoutError')));

@@ -17,7 +17,8 @@ test("a replica's request times out even if garbage is collected meanwhile", asy
     await once(server, 'listening');
     const url = 'http://127.0.0.1:' + server.address().port;
     setInterval(gc, 50);
-    await checkMail({ signal: new AbortController().signal, sleep: () => process.exit() });`;
+    await checkMail({ sleep: async () => undefined }).catch(console.error);
+    process.exit();`;
 
   const { code } = await transform(program, { loader: 'ts' });
   const args = ['--expose-gc', '--input-type=module', '--eval', code];

@@ -1,6 +1,6 @@
 // Records what the README's snippet renders and does. The snippet brings its own copy of the
 // library.
-const app = { rendered: [] as unknown[], work: [] as unknown[] };
+const app = { rendered: [] as unknown[], work: [] as unknown[], isLoggedOut: false };
 
 const record = (line: unknown) => app.work.push(line instanceof Error ? line.message : line);
 
@@ -8,9 +8,9 @@ const record = (line: unknown) => app.work.push(line instanceof Error ? line.mes
 const stubs = {
   console: { log: (value: unknown) => app.rendered.push(value), warn: record, error: record },
   async fetch(): Promise<Response> {
-    const isFirst = app.work.length === 0;
-    record(isFirst ? 'failed' : 'checked');
-    return Response.json([], { status: isFirst ? 503 : 200 });
+    const isRefused = app.work.length === 0 || app.isLoggedOut;
+    record(isRefused ? 'failed' : 'checked');
+    return Response.json([], { status: isRefused ? 401 : 200 });
   },
 };
 

@@ -33,28 +33,50 @@ const PLACES = [
   },
 ];
 
+async function startThree({ snippet, open }: (typeof PLACES)[number]) {
+  const browser = await launch();
+  const content = await bundle(snippet + READY);
+  const pages: Page[] = [];
+  for (let count = 0; count < 3; count += 1) {
+    const page = await open(browser);
+    await importFromApp(page, content);
+    await page.waitForFunction('app.hasStarted && app.hasLeader');
+    pages.push(page);
+  }
+  return { browser, pages };
+}
+
 test.each(PLACES)(
   "J1: the README's job runs on one of three $where, through an error, a crash and a close",
-  async ({ snippet, open }) => {
-    const browser = await launch();
-    const content = await bundle(snippet + READY);
-    const pages: Page[] = [];
-    for (let count = 0; count < 3; count += 1) {
-      const page = await open(browser);
-      await importFromApp(page, content);
-      await page.waitForFunction('app.hasStarted && app.hasLeader');
-      pages.push(page);
-    }
+  async (place) => {
+    const { browser, pages } = await startThree(place);
 
     for (const end of [(tab: Page) => browser.crash(tab), (tab: Page) => tab.close(), null]) {
-      // Each page's first check fails and is logged. Only that and the next check count.
+      // Each page's first check fails. Only that and the next check count.
       const checks = async () =>
-        (await Promise.all(pages.map(workOn))).flatMap((work) => work.slice(0, 3));
-      await expect.poll(checks, EVENTUALLY).toEqual(['failed', 'Cannot check mail', 'checked']);
+        (await Promise.all(pages.map(workOn))).flatMap((work) => work.slice(0, 2));
+      await expect.poll(checks, EVENTUALLY).toEqual(['failed', 'checked']);
       const index = (await Promise.all(pages.map(workOn))).findIndex((work) => work.length > 0);
       for (const leader of pages.splice(index, 1)) await end?.(leader);
     }
     expect(browser.pageErrors).toEqual([]);
+  },
+  120_000,
+);
+
+test.each(PLACES)(
+  "J1b: the README's job leaves the one of three $where whose requests are refused",
+  async (place) => {
+    const { pages } = await startThree(place);
+    const [leader, ...others] = pages as [Page, ...Page[]];
+    await expect.poll(() => workOn(leader), EVENTUALLY).toContain('checked');
+
+    await leader.evaluate('app.isLoggedOut = true');
+    const workOfOthers = async () => (await Promise.all(others.map(workOn))).flat();
+    await expect.poll(workOfOthers, EVENTUALLY).toContain('checked');
+
+    const logged = (await leader.consoleMessages()).map((message) => message.text());
+    expect(logged.join()).toContain('Cannot check mail');
   },
   120_000,
 );
