@@ -4,7 +4,7 @@ import { QueryClient, QueryClientProvider } from '@tanstack/react-query';
 import { cleanup, configure, render, screen, waitFor } from '@testing-library/react';
 import { createElement } from 'react';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { server } from './orders.ts';
+import { orders, server } from './orders.ts';
 import { SyncOrders, useOrders } from './orders-query.tsx';
 
 configure({ asyncUtilTimeout: 10_000, reactStrictMode: true });
@@ -17,6 +17,7 @@ beforeEach(() => {
   client = new QueryClient({ defaultOptions: { queries: { gcTime: 0 } } });
   snapshot.mockReset();
   server.log = [];
+  server.failure = undefined;
   server.add('ada', 'tea');
   return fakeTabs().close;
 });
@@ -91,6 +92,23 @@ test('a failing snapshot shows an alert until a retry succeeds', async () => {
   snapshot.mockReset();
 
   await allShow('tea,milk');
+  await waitFor(() => expect(screen.queryByRole('alert')).toBeNull());
+});
+
+test.each([
+  { problem: 'an outage', retry: true },
+  { problem: 'a refusal', retry: false },
+])('$problem shows an alert until the feed is back, even if it is quiet', async ({ retry }) => {
+  render(app());
+  await allShow('tea');
+  expect(screen.queryByRole('alert')).toBeNull();
+
+  server.fail({ retry });
+  await screen.findByRole('alert');
+  await allShow('tea');
+
+  server.failure = undefined;
+  if (!retry) orders('ada').reopen();
   await waitFor(() => expect(screen.queryByRole('alert')).toBeNull());
 });
 

@@ -1,6 +1,6 @@
-import { useListen } from '@doyen/react';
+import { useListen, useShared } from '@doyen/react';
 import { skipToken, useQuery, useQueryClient } from '@tanstack/react-query';
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import { load, type Order, orders } from './orders.ts';
 
 // Call this in any component. It reads the cache, and never fetches.
@@ -12,6 +12,7 @@ export function useOrders(user: string) {
 export function SyncOrders({ user }: { user: string }) {
   const client = useQueryClient();
   const [error, setError] = useState<Error>();
+  const { status, error: outage } = useShared(orders(user)); // onError does not report outages
   const write = (update: Order[] | ((list?: Order[]) => Order[] | undefined)) => {
     client.setQueryData<Order[]>(['orders', user], update);
     setError(undefined);
@@ -22,5 +23,9 @@ export function SyncOrders({ user }: { user: string }) {
     onGap: ({ signal }) => load(user, signal, write),
     onError: setError,
   });
-  return error ? <p role="alert">Your orders may be out of date.</p> : null;
+  useEffect(() => {
+    if (status === 'ready') setError(undefined);
+  }, [status]);
+
+  return error || outage ? <p role="alert">Your orders may be out of date.</p> : null;
 }

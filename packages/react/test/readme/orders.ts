@@ -11,9 +11,15 @@ const changes = new EventTarget();
 
 export const server = {
   log: [] as Order[],
+  /** While set, the server drops its connections, and refuses new ones in this way. */
+  failure: undefined as { retry: boolean } | undefined,
+  fail(failure: { retry: boolean }) {
+    this.failure = failure;
+    changes.dispatchEvent(new Event('change'));
+  },
   add(user: string, item: string) {
     this.log.push({ id: this.log.length + 1, user, item });
-    changes.dispatchEvent(new Event('add'));
+    changes.dispatchEvent(new Event('change'));
   },
   async snapshot(user: string) {
     return { list: this.log.filter((order) => order.user === user), cursor: this.log.length };
@@ -22,9 +28,14 @@ export const server = {
 
 export const orders = sharedFeed(
   'orders',
-  ({ key, after, emit, signal }: FeedContext<Order>) => {
+  ({ key, after, emit, fail, signal }: FeedContext<Order>) => {
     let sent = Number(after ?? server.log.length);
     const send = () => {
+      if (server.failure) {
+        fail(new Error('The connection closed'), server.failure);
+        return;
+      }
+
       for (const order of server.log.slice(sent)) {
         if (order.user === key) emit(order, order.id);
       }
@@ -32,8 +43,8 @@ export const orders = sharedFeed(
     };
 
     send();
-    changes.addEventListener('add', send);
-    signal.onabort = () => changes.removeEventListener('add', send);
+    changes.addEventListener('change', send);
+    signal.onabort = () => changes.removeEventListener('change', send);
   },
   { keyed: true, compare: (a, b) => Number(a) - Number(b) },
 );
