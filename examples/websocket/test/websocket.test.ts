@@ -5,7 +5,7 @@ import { serve } from '../../common/serve.mjs';
 import { PATIENTLY, Tabs } from '../../common/tabs.ts';
 import { createBackend } from '../server.ts';
 
-it('each tab sends and receives on its own topic, and unsubscribes when it closes', async () => {
+it('each tab sends and receives on its own topic, and unsubscribes when it leaves', async () => {
   const room = new ChatRoom();
   const site = await serve('websocket', { port: 0, ...createBackend(room) });
   const tabs = await Tabs.launch(String(site.local[0]));
@@ -21,6 +21,14 @@ it('each tab sends and receives on its own topic, and unsubscribes when it close
     await expect.poll(() => page.locator('li').allTextContents(), PATIENTLY).toEqual([text]);
   }
   expect(await general.locator('li').count()).toBe(1);
+
+  await general.evaluate(`import('./chat.ts').then(({ messages }) => {
+    globalThis.route = new AbortController();
+    const quiet = messages('ada', 'quiet', route.signal)[Symbol.asyncIterator]();
+    quiet.next().catch(() => undefined);
+  })`);
+  await expect.poll(() => room.subscriptions, PATIENTLY).toEqual(['general', 'quiet', 'random']);
+  await general.evaluate('route.abort()');
   await random.close();
   await expect.poll(() => room.subscriptions, PATIENTLY).toEqual(['general']);
 });
