@@ -170,6 +170,25 @@ it('follow() merges no history once it has been stopped', async () => {
   expect(merges).toBe(0);
 });
 
+it("follow() fetches a gap's messages again if the first request fails", async () => {
+  const [page] = pagesOf('b') as [Page];
+  const { read } = room;
+  const failed = new Promise<void>((resolve) => {
+    room.read = (cursor) => {
+      if (cursor.topic !== 'b') return read.call(room, cursor);
+      room.read = read;
+      resolve();
+      throw new Error('The database is busy');
+    };
+  });
+
+  for (const socket of server.io.sockets.sockets.values()) socket.conn.close();
+  post();
+  await failed;
+  await expect.poll(() => page.locator('li').last().textContent(), PATIENTLY).toBe(`${count}`);
+  await during(async () => undefined);
+});
+
 it('H20a: the socket drops', () =>
   during(async () => {
     for (const socket of server.io.sockets.sockets.values()) socket.conn.close();
