@@ -1,3 +1,4 @@
+import type { Page } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
 import { ChatRoom } from '../../common/chat-room.ts';
 import { importServer, serve } from '../../common/serve.mjs';
@@ -26,6 +27,40 @@ it("a follower's mutation reaches every tab, before and after a normal closure",
     for (const socket of clients) socket.close(1000);
     await reported;
   }
+});
+
+it.each([
+  { type: 'complete' },
+  { type: 'error', payload: [{ message: 'The subgraph has restarted' }] },
+])('the list recovers after the server ends its subscription with $type', async (ending) => {
+  const room = new ChatRoom();
+  const backend = createBackend(room);
+  const subscriptions: ((message: object) => void)[] = [];
+  backend.sockets.on('connection', (socket) =>
+    socket.on('message', (data) => {
+      const { id, payload } = JSON.parse(String(data));
+      if (!payload?.query?.startsWith('subscription')) return;
+      subscriptions.push((message) => socket.send(JSON.stringify({ id, ...message })));
+    }),
+  );
+  const site = await Deployment.open({ ...pageOf('graphql'), createBackend: () => backend });
+  const tabs = await Tabs.launch(site.url);
+  onTestFinished(async () => {
+    await tabs.close();
+    await site.close();
+  });
+  const [page] = (await tabs.open(1)) as [Page];
+  async function expectNext(text: string): Promise<void> {
+    room.post(text, { topic: 'general', text });
+    await expect.poll(() => page.locator('li').allTextContents(), PATIENTLY).toContain(text);
+  }
+  await expectNext('before');
+  await expectNext('live');
+
+  for (const end of subscriptions.splice(0)) end(ending);
+  await expectNext('during');
+  await expectNext('after');
+  expect(subscriptions).toHaveLength(1);
 });
 
 it('the list keeps up with events that come faster than its query, and errors are Errors', async () => {
