@@ -215,3 +215,26 @@ it("neither user's channels use the other's token", async () => {
   await ada.evaluate('auth.signOut()');
   await bob.waitForSelector('[data-status=error]', { timeout: 15_000 });
 });
+
+// Tabs run in separate processes, so a message can overtake an earlier write to `localStorage`.
+it('the leader notices a logout and a login that reach its storage late', async () => {
+  // This tab does not use Eve's resource, so it cannot be its leader.
+  const other = await open('login');
+  await logIn(other, 'eve');
+  const [leader, follower] = [await open('late#eve'), await open('late#eve')];
+  for (const page of [leader, follower]) await expectHeard(page, 'gap');
+  // The client also checks the login at each heartbeat, after 25 s, which must not pass this test.
+  const promptly = { timeout: 15_000 };
+
+  await other.evaluate(
+    "new BroadcastChannel('sb-127-auth-token').postMessage({ event: 'SIGNED_OUT', session: null })",
+  );
+  await other.waitForTimeout(500);
+  await other.evaluate("localStorage.removeItem('sb-127-auth-token')");
+  await follower.waitForSelector('[data-status=error]', promptly);
+
+  await follower.evaluate('resource.reopen()');
+  await other.waitForTimeout(500);
+  await logIn(other, 'eve');
+  for (const page of [leader, follower]) await expectHeard(page, 'gap', 'gap');
+});
