@@ -193,6 +193,21 @@ it('forgetAllWithNotes() deletes the rooms and notes of every user, and nothing 
   expect(await databases(page)).toContain('unrelated');
 });
 
+it('forgetAllWithNotes() works in a browser that cannot list its databases', async () => {
+  const device = await newDevice();
+  const current = await blankTab(device);
+  await device.addInitScript('delete IDBFactory.prototype.databases');
+  const writer = await open(device, newKey());
+  await type(writer, 'Private');
+  await expect.poll(() => savedText(current), PATIENTLY).toContain('Private');
+  await writer.close();
+
+  const older = await blankTab(device);
+  await older.evaluate(() => notesApp.forgetAllWithNotes());
+  expect(await noteDatabases(current)).toEqual([]);
+  expect(await older.evaluate('Object.keys(localStorage).join()')).not.toContain('notes');
+});
+
 it.each(['resumes', 'closes'])(
   'a logout does not wait for a hung tab, and the notes are gone once that %s',
   async (end) => {
