@@ -23,8 +23,8 @@ export default defineConfig(({ command, mode }) => {
     resolve: { conditions },
     // It loads its Wasm file by a relative URL, which pre-bundling would break.
     optimizeDeps: { exclude: ['@sqlite.org/sqlite-wasm'] },
-    // Doyen uses dynamic imports, which require module workers.
-    worker: { format: 'es' },
+    // Firefox before 114 runs a module worker as a classic script.
+    worker: { format: 'iife' },
     build: {
       target: 'es2022',
       rolldownOptions: {

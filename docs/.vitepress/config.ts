@@ -42,7 +42,8 @@ export default defineConfig({
     ],
     // Otherwise, the dev server finds the worker's dependencies late and reloads the page.
     optimizeDeps: { entries: ['.vitepress/home/member-worker.ts'] },
-    worker: { format: 'es' },
+    // Firefox before 114 runs a module worker as a classic script.
+    worker: { format: 'iife', rollupOptions: { output: { inlineDynamicImports: true } } },
     // The largest chunk is the search index, which loads on demand.
     build: { target: 'es2022', chunkSizeWarningLimit: 2_000 },
   },

@@ -1,8 +1,11 @@
 // The demo as the published site has it: static files under a base path, and no server behind them.
+import { readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { Script } from 'node:vm';
 import { test as base, expect, type FrameLocator, type Page } from '@playwright/test';
 import { expectAccessible } from '../../demo/e2e/accessibility.ts';
 import { Tab } from '../../demo/e2e/tab.ts';
-import { BASE, servePreview } from '../tools/preview.mjs';
+import { BASE, outDir, servePreview } from '../tools/preview.mjs';
 
 const PAGES = ['index', 'election', 'picture', 'board', 'poker', 'editor', 'database'];
 
@@ -31,6 +34,18 @@ const test = base.extend<{ expectedErrors: RegExp | undefined }>({
     await server.close();
     expect(problems).toEqual([]);
   },
+});
+
+test('every worker is also a classic script, which is how Firefox before 114 runs it', () => {
+  const workers = readdirSync(outDir, { recursive: true, encoding: 'utf8' }).filter((file) =>
+    /assets.\w+-worker-.*\.js$/.test(file),
+  );
+  expect(workers).not.toEqual([]);
+
+  for (const file of workers) {
+    const code = readFileSync(path.join(outDir, file), 'utf8');
+    expect(() => new Script(code), file).not.toThrow();
+  }
 });
 
 test('Socket opens from the site, survives its faults, and links back', async ({ page }) => {

@@ -6,7 +6,7 @@ import { install, isInstalled, root } from '../../test-support/programs/workspac
 
 /** The base path of the copy that the demo serves and the browser tests visit. */
 export const BASE = '/docs/';
-const outDir = path.join(root, 'docs/.cache/preview');
+export const outDir = path.join(root, 'docs/.cache/preview');
 const PROJECT = 'doyen-docs';
 
 /** `npm start` leaves out the site's dependencies. */
