@@ -4,3 +4,4 @@ const { any } = AbortSignal;
 [any].toSorted().at(0);
 new CompressionStream('gzip');
 globalThis.requestIdleCallback(() => structuredClone(0));
+new WebSocket('/chat');

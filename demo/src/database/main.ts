@@ -25,6 +25,8 @@ try {
     throw new Error(
       'Browsers keep a database only for localhost and HTTPS. Open this page on the computer that runs the demo.',
     );
+  if (!navigator.storage.getDirectory)
+    throw new Error('This browser has no file system for a database. Try a newer one.');
   const name = nameIn(new URL(location.href));
   // Rejects if storage is blocked, in which case the page would wait for a leader forever.
   await navigator.storage.getDirectory();

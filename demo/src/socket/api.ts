@@ -22,9 +22,11 @@ export const url = socketUrl(new URL(location.href), `feed/socket?${self.name}`)
 
 /** Rejects if `signal` aborts or the request fails or hangs. Doyen retries after a failure. */
 export async function fetchSnapshot(signal: AbortSignal): Promise<Snapshot> {
-  const deadline = AbortSignal.any([signal, AbortSignal.timeout(15_000)]);
-  const response = await fetch('/feed/snapshot', { signal: deadline });
+  const response = await fetch('/feed/snapshot', { signal: AbortSignal.timeout(15_000) });
   if (!response.ok) throw new Error(`Cannot load the orders: HTTP ${response.status}.`);
+  const snapshot: Snapshot = await response.json();
 
-  return response.json();
+  // A request that has been replaced must not overwrite a newer snapshot.
+  signal.throwIfAborted();
+  return snapshot;
 }

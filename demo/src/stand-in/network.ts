@@ -90,7 +90,7 @@ function standInFetch(input: RequestInfo | URL, options?: RequestInit): Promise<
     const onMessage = (message: ServerMessage) => {
       if (message.type === 'response') {
         const [status, body = null] = message.reply;
-        resolve(Response.json(body, { status }));
+        resolve(new Response(JSON.stringify(body), { status }));
       } else {
         reject(new TypeError(`Cannot fetch ${url}: the server's worker has ended.`));
       }

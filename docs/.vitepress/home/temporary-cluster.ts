@@ -20,7 +20,8 @@ export function temporaryCluster(signal: AbortSignal): string {
   };
 
   async function deleteUnclaimed(): Promise<void> {
-    const databases = await indexedDB.databases();
+    // Firefox before 126 cannot list databases, so the counter of a tab that crashed stays there.
+    const databases = (await indexedDB.databases?.()) ?? [];
     if (signal.aborted) return;
     post({ type: 'ask' });
     await new Promise((resolve) => setTimeout(resolve, ROLL_CALL_MS));
