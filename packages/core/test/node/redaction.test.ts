@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import { expect, test } from 'vitest';
 import { redactUrls } from '../../src/base/redact.ts';
 import { Recorder } from '../../src/testing/contracts/recorder.ts';
@@ -36,4 +37,27 @@ test("W18: websocket() omits the query from its URL and from the browser's error
   expect(recorder.of('fault').map(({ message }) => message)).toEqual([
     'websocket(): cannot connect to ws://app.example/hub (1006, Error: ws://app.example/hub is blocked). Retrying.',
   ]);
+});
+
+test.each([
+  ['ws://app.example/hub?auth=Bearer hidden', (url: string) => `Invalid URL: ${url}`],
+  ['ws://ada:so hidden@app.example/hub', (url: string) => `The URL '${url}' is invalid.`],
+  ['ws://app.example/hub?auth=\nhidden', () => 'Blocked'],
+  ['ws://app.example/hub?v=1', (url: string) => `${url}&auth=hidden is blocked`],
+  ['ws:app.example?auth=hidden', () => 'Blocked'],
+  ['ws://app.example/hub#hidden', () => "The URL contains a fragment identifier ('hidden')."],
+  ['ws://app.example/hub', () => "The subprotocol 'Bearer hidden' is invalid."],
+])('W18: a failed dial of %j reveals no token', async (url, describe) => {
+  class Blocked {
+    constructor() {
+      throw new SyntaxError(describe(url));
+    }
+  }
+  const transport = websocket({ url, protocols: 'Bearer hidden', WebSocket: Blocked });
+  const recorder = new Recorder();
+  const { signal } = new AbortController();
+  transport.start(recorder, { cluster: 'c', id: 'a', instance: 'a', signal });
+  await transport.close();
+  expect(recorder.of('fault')).toHaveLength(1);
+  expect(inspect(recorder.of('fault'))).not.toContain('hidden');
 });
