@@ -1,4 +1,4 @@
-import { formatValue } from '../base/validation.ts';
+import { formatValue, hasMethods } from '../base/validation.ts';
 
 /**
  * Wraps a server's `address` option. If that throws or finds no address, the returned function
@@ -41,6 +41,14 @@ export function addressKey(address: string): string {
 }
 
 function checkAddress(given: unknown): string {
+  if (hasMethods(given, 'then')) {
+    // An unhandled rejection would end the process.
+    Promise.resolve(given).catch(() => undefined);
+    throw new TypeError(
+      "address() returned a promise, so the socket's address is used. Return the client's address synchronously.",
+    );
+  }
+
   const address = typeof given === 'string' ? given.trim() : '';
   // `String()` turns a missing header into one of these words.
   if (address && address !== 'undefined' && address !== 'null') return address;

@@ -21,9 +21,14 @@ export class ErrorLog {
   }
 
   readonly report = (error: unknown, context = NO_ROOM): void => {
-    const outage = findOutage(error);
-    if (outage) this.#reportOnce(outage, NO_ROOM);
-    else this.#reportOnce(error, context);
+    try {
+      const outage = findOutage(error);
+      if (outage) this.#reportByMessage(outage, NO_ROOM);
+      else this.#reportByMessage(error, context);
+    } catch {
+      // A hook can throw anything, including a value whose message cannot be read.
+      this.#reportOnce('unreadable', error, context);
+    }
   };
 
   /** Forgets what has been reported, so that a lasting problem appears in the log again. */
@@ -31,7 +36,7 @@ export class ErrorLog {
     this.#reported.clear();
   }
 
-  #reportOnce(error: unknown, context: typeof NO_ROOM): void {
+  #reportByMessage(error: unknown, context: typeof NO_ROOM): void {
     const { code, message } = Object(error);
     // The message of a refusal quotes the request. A client could make each one different, and get
     // past the check for duplicates below, so refusals also have a rate limit.
@@ -39,6 +44,10 @@ export class ErrorLog {
     if (isRefusal && !this.#refusals.admit({ code, message }, performance.now())) return;
 
     const key = error instanceof Error ? `${message} ${code}` : inspect(error);
+    this.#reportOnce(key, error, context);
+  }
+
+  #reportOnce(key: string, error: unknown, context: typeof NO_ROOM): void {
     const rooms = this.#reported.get(key) ?? new Set();
     if (rooms.has(context.roomId) || rooms.size >= MAX_REPORTED_ROOMS) return;
 
