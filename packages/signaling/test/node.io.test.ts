@@ -217,6 +217,31 @@ describe('attached to an existing HTTP server', () => {
     await server.close();
   });
 
+  test('S16e: listen() can be called again after it has failed', async () => {
+    const taken = await start();
+    const server = createSignalingServer();
+    undo.push(() => server.close());
+    await expect(server.listen({ port: taken.port })).rejects.toMatchObject({ code: 'EADDRINUSE' });
+
+    const { url } = await server.listen();
+    const member = new RawSocket(`${url}/rooms/${ROOM}`);
+    await member.enter();
+  });
+
+  test.each(['before', 'during'])('S16e: close() %s listen() leaves no port open', async (when) => {
+    const earlier = await start();
+    const { port } = earlier;
+    await earlier.server.close();
+
+    const server = createSignalingServer();
+    if (when === 'before') await server.close();
+    const listening = server.listen({ port });
+    void server.close();
+
+    await expect(listening).rejects.toThrow('server.listen(): the server has been closed.');
+    await expect(rawExchange(port, '')).rejects.toMatchObject({ code: 'ECONNREFUSED' });
+  });
+
   test('S13, S26: /readyz reports the instance count, and /healthz does not', async () => {
     const backplane = { namespace: 'x', publish: async () => 0, subscribe: async () => 0 };
     const { port } = await start({ backplane });
