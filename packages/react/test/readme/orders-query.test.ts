@@ -112,6 +112,21 @@ test.each([
   await waitFor(() => expect(screen.queryByRole('alert')).toBeNull());
 });
 
+test('the alert for a failing snapshot outlasts a reconnect', async () => {
+  snapshot.mockRejectedValueOnce(new Error('HTTP 500')).mockReturnValue(new Promise(vi.fn()));
+  render(app());
+  await screen.findByRole('alert');
+  const status = () => orders('ada').getSnapshot().status;
+
+  server.fail({ retry: true });
+  orders('ada').reopen({ force: true });
+  await waitFor(() => expect(status()).toBe('connecting'));
+  server.failure = undefined;
+  await waitFor(() => expect(status()).toBe('ready'));
+
+  expect(screen.queryByRole('alert')).not.toBeNull();
+});
+
 test("the next user never sees the previous one's orders", async () => {
   const { rerender } = render(app());
   await allShow('tea');

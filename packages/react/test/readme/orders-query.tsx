@@ -23,9 +23,8 @@ export function SyncOrders({ user }: { user: string }) {
     onGap: ({ signal }) => load(user, signal, write),
     onError: setError,
   });
-  useEffect(() => {
-    if (status === 'ready') setError(undefined);
-  }, [status]);
+  // A refusal ends when the feed reopens, which loads no snapshot.
+  useEffect(() => (status === 'error' ? () => setError(undefined) : undefined), [status]);
 
   return error || outage ? <p role="alert">Your orders may be out of date.</p> : null;
 }
