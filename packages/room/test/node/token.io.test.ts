@@ -4,10 +4,14 @@ import { createRoomServer } from '../../src/node/index.ts';
 import { actions, createFolder, SOON, visitorsOf } from '../server/site.ts';
 
 /**
- * Admits a page, and makes it reconnect with `token`. Resolves to the page's faults once it has
- * been admitted again, which takes another token if that one fails.
+ * Admits a page, and makes it reconnect `times` with `token`. Resolves to the page's faults once
+ * it has been admitted again, which takes another token if that one fails.
  */
-async function reconnectWith(token: () => string | Promise<string>, context: TestContext) {
+async function reconnectWith(
+  token: () => string | Promise<string>,
+  context: TestContext,
+  times = 1,
+) {
   let admissions = 0;
   function authorize() {
     admissions += 1;
@@ -19,7 +23,9 @@ async function reconnectWith(token: () => string | Promise<string>, context: Tes
   const { visit } = visitorsOf((await rooms.listen()).port, context);
 
   let calls = 0;
-  const ann = await visit('ann', { token: () => (++calls === 2 ? token() : 'ann') });
+  const ann = await visit('ann', {
+    token: () => (++calls > 1 && calls <= 1 + times ? token() : 'ann'),
+  });
   const faults: string[] = [];
   ann.node.addEventListener('fault', ({ code, message }) => {
     if (code.startsWith('websocket')) faults.push(`${code}: ${message}`);
@@ -37,8 +43,8 @@ test.concurrent('D3g: a token() that hangs is named, and called again', async (c
     .toEqual([context.expect.stringMatching(/^websocket-refused: .*token\(\) timed out/)]);
 });
 
-test.concurrent('D3g: a token that is too long is named, but not quoted', async (context) => {
-  const faults = await reconnectWith(() => 'x'.repeat(20_000), context);
+test.concurrent('D3g: a token that is too long is named once, but not quoted', async (context) => {
+  const faults = await reconnectWith(() => 'x'.repeat(20_000), context, 2);
   context
     .expect(faults)
     .toEqual([context.expect.stringMatching(/^websocket-refused: .*token\(\).* 20000 characters/)]);
