@@ -8,8 +8,15 @@ const GOLDEN_ANGLE = 137.5;
 /** Returns the awareness `user` field that y-codemirror.next expects. */
 export function userAt(seat: number): Record<'name' | 'color' | 'colorLight', string> {
   const hue = VIOLET_HUE - seat * GOLDEN_ANGLE;
+  const name = NAMES[seat] ?? `Guest ${seat + 1}`;
+
+  // An older browser would ignore the colors below, and show no cursors.
+  if (globalThis.CSS?.supports('color', 'light-dark(red, red)') === false) {
+    return { name, color: `hsl(${hue} 60% 45%)`, colorLight: `hsl(${hue} 60% 45% / 28%)` };
+  }
+
   return {
-    name: NAMES[seat] ?? `Guest ${seat + 1}`,
+    name,
     // At these lightnesses, every hue contrasts with the page.
     color: `light-dark(oklch(47% 0.15 ${hue}), oklch(78% 0.12 ${hue}))`,
     colorLight: `oklch(65% 0.16 ${hue} / 28%)`,
