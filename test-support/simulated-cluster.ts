@@ -167,3 +167,29 @@ export async function runWatched(sim: Simulation, ms: number): Promise<void> {
 export function leadersOf(sim: Simulation): string[] {
   return sim.running.filter((id) => sim.node(id).leadership.isSelf);
 }
+
+/**
+ * Records what `from` sends to `to` on a channel during `act`, restarts `to`, and then sends it all
+ * again, as a sender would that has yet to learn of the restart. Returns the distinct results.
+ */
+export async function resendAfterRestart(
+  sim: Simulation,
+  { from, to, channel }: Record<'from' | 'to' | 'channel', string>,
+  act: () => unknown,
+): Promise<string[]> {
+  const { engine } = sim.node(from);
+  const send = engine.send.bind(engine);
+  const sent: Parameters<typeof send>[0][] = [];
+  engine.send = (message) => {
+    if (message.to === to && message.channel === channel) sent.push(message);
+    return send(message);
+  };
+  await act();
+  await sim.run(1000);
+  engine.send = send;
+
+  sim.crash(to);
+  const { instance } = sim.restart(to);
+  await sim.runUntil(() => engine.members.some((member) => member.instance === instance));
+  return [...new Set(sent.map(send))];
+}

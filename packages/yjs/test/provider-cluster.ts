@@ -71,7 +71,7 @@ export class ProviderCluster {
 
   /** Sends data on the providers' channel, bypassing the sender's provider. */
   sendRaw(from: string, to: string, data: unknown): void {
-    this.sim.node(from).engine.send({ channel: 'doyen/yjs', to, data, epoch: 0 });
+    this.sim.node(from).engine.send({ channel: 'doyen/yjs', to, instance: null, data, epoch: 0 });
   }
 
   /** Runs a user action in a tab. */

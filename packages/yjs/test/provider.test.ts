@@ -1,7 +1,9 @@
 import { type DoyenNode, join, MemoryNetwork, memory } from '@doyen/core';
+import { YJS_CHANNEL } from '@doyen/core/internal';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Awareness } from 'y-protocols/awareness';
 import * as Y from 'yjs';
+import { resendAfterRestart } from '../../../test-support/simulated-cluster.ts';
 import { doyenProvider, type ProviderOptions } from '../src/index.ts';
 import { encodeEnvelope } from '../src/provider/message.ts';
 import { Router } from '../src/provider/router.ts';
@@ -265,4 +267,14 @@ describe('a fault that nobody listens to', () => {
   test('Y21: is not logged once there is a listener', async () => {
     expect(await logOf({ hasListener: true })).toEqual([]);
   });
+});
+
+test('M1a: an update for a participant does not reach the member that replaces it', async () => {
+  const cluster = new ProviderCluster({ seed: 1, nodes: 2 });
+  onTestFinished(() => cluster.close());
+  await cluster.sim.run(5000);
+
+  const route = { from: 'n1', to: 'n2', channel: YJS_CHANNEL };
+  const type = () => runAs('n1', () => cluster.tabs.get('n1')?.doc.getText().insert(0, 'Hello'));
+  expect(await resendAfterRestart(cluster.sim, route, type)).toEqual(['dropped']);
 });

@@ -174,7 +174,7 @@ export class Channels {
     if (data.length > MAX_MESSAGE_BYTES) {
       throw new RangeError(`data must be at most ${MAX_MESSAGE_BYTES} bytes, got ${data.length}`);
     }
-    return this.#engine.send({ channel: name, to, data, epoch });
+    return this.#engine.send({ channel: name, to, instance: null, data, epoch });
   }
 
   #open(name: string): void {

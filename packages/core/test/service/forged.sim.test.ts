@@ -80,6 +80,7 @@ function hijack(sim: Simulation, from: string, to: string) {
     send({
       channel: SERVICE_CHANNEL,
       to,
+      instance: null,
       data: engine.codec?.encode(packet, '') ?? packet,
       epoch: 0,
     });
@@ -201,7 +202,7 @@ describe.each(ENGINES)('forged messages over the %s engine', (engine) => {
     });
     const { engine } = sim.node('n2');
     for (const data of [new Uint8Array([255, 255]), engine.codec?.encode({}, '') ?? {}]) {
-      engine.send({ channel: SERVICE_CHANNEL, to: 'n1', data, epoch: 0 });
+      engine.send({ channel: SERVICE_CHANNEL, to: 'n1', instance: null, data, epoch: 0 });
     }
     await sim.run(500);
     expect(reports).toEqual(['n2 M11a', 'n2 M11a']);

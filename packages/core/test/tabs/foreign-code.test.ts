@@ -58,7 +58,7 @@ it('B1: an internal message handler that throws does not suppress events', async
     throw new Error('broken');
   });
   onTestFinished(() => deliver.mockRestore());
-  two.engine.send({ channel: 'broken', to: 'one', data: null, epoch: 0 });
+  two.engine.send({ channel: 'broken', to: 'one', instance: null, data: null, epoch: 0 });
   await expect(harness.run(100)).rejects.toThrow('broken');
   void two.leave();
   await harness.run(100);

@@ -207,7 +207,8 @@ const isUnlinkedPage = (member: Member): boolean => isOtherPage(member) && !isLi
 /** Returns the message's size in bytes. */
 export function send(engine: Engine, to: Member, message: Message): number {
   const data = encode(message);
-  engine.send({ channel: PRESENCE_CHANNEL, to: to.id, data, epoch: 0, isDisposable: true });
+  const { id, instance } = to;
+  engine.send({ channel: PRESENCE_CHANNEL, to: id, instance, data, epoch: 0, isDisposable: true });
   return data.length;
 }
 

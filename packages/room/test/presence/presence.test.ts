@@ -1,5 +1,7 @@
 import { join, memory } from '@doyen/core';
+import { PRESENCE_CHANNEL } from '@doyen/core/internal';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { resendAfterRestart } from '../../../../test-support/simulated-cluster.ts';
 import { openPresence } from '../../src/presence/presence.ts';
 import { codesOf, leaderOf, range } from '../replicated/story.ts';
 import { room, type Value } from './room.ts';
@@ -180,4 +182,10 @@ it('P4: malformed and flooding messages are dropped', async () => {
   on('n3').update({ x: 3 });
   await sim.run(100);
   expect(seenBy('n1')).toEqual(['n2:60', 'n3:3']);
+});
+
+it('M1a: a frame for a page does not reach the one that replaces it', async () => {
+  const { sim, move } = await room(2);
+  const route = { from: 'n1', to: 'n2', channel: PRESENCE_CHANNEL };
+  expect(await resendAfterRestart(sim, route, () => move(['n1'], 100))).toEqual(['dropped']);
 });

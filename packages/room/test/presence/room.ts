@@ -54,7 +54,7 @@ export async function room(nodes: number, options: Options = {}) {
   /** Sends text on the presence channel, like a modified client. */
   const inject = (from: string, to: string, text: string) => {
     const data = new TextEncoder().encode(text);
-    sim.node(from).engine.send({ channel: PRESENCE_CHANNEL, to, data, epoch: 0 });
+    sim.node(from).engine.send({ channel: PRESENCE_CHANNEL, to, instance: null, data, epoch: 0 });
   };
   /** A frame with the JSON `value` for the page `id`. */
   const frame = (id: string, value: string, version = 9) =>

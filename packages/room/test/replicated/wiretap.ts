@@ -22,7 +22,7 @@ export class Wiretap {
       const { engine } = sim.node(from);
       const send = engine.send.bind(engine);
       const channel = REPLICATION_CHANNEL;
-      this.#senders.set(from, (to, data) => send({ channel, to, data, epoch: 0 }));
+      this.#senders.set(from, (to, data) => send({ channel, to, instance: null, data, epoch: 0 }));
       engine.send = (outgoing) => {
         const data = outgoing.data as Uint8Array;
         if (outgoing.channel !== channel || data.length === 0) return send(outgoing);

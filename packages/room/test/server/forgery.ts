@@ -11,7 +11,7 @@ import type { StartSite } from './site.ts';
 /** Sends the server a replication message, as a modified page could. */
 function forge({ engine }: MeshNode, message: object): void {
   const data = new TextEncoder().encode(JSON.stringify(['room', message]));
-  engine.send({ channel: REPLICATION_CHANNEL, to: SERVER_ID, data, epoch: 0 });
+  engine.send({ channel: REPLICATION_CHANNEL, to: SERVER_ID, instance: null, data, epoch: 0 });
 }
 
 export function forgeryTests(start: StartSite): void {

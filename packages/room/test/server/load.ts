@@ -33,7 +33,13 @@ export function loadTests(start: StartSite): void {
     ];
     for (const packets of attacks) {
       for (const data of packets)
-        bob.node.engine.send({ channel: REPLICATION_CHANNEL, to: SERVER_ID, data, epoch: 0 });
+        bob.node.engine.send({
+          channel: REPLICATION_CHANNEL,
+          to: SERVER_ID,
+          instance: null,
+          data,
+          epoch: 0,
+        });
       // The answer to this call shows that the server has handled the packets before it. The call
       // is one that fails, so that the room still counts as unused for the next attack.
       await expect(bob.actions.fail(undefined, { final: true })).rejects.toThrow('Failed');

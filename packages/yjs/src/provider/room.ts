@@ -258,8 +258,8 @@ export class Room implements Route {
       return;
     }
 
-    const result = this.#router.send(memberId, bytes);
     const participant = this.participants.get(memberId);
+    const result = this.#router.send(memberId, participant?.instance ?? null, bytes);
     if (!participant) return;
 
     // Catching up takes a `state`, which lists every deletion so far and is often queued itself. If

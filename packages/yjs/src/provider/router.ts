@@ -36,8 +36,9 @@ export class Router implements Feature {
     this.#node = node;
   }
 
-  send(memberId: string, envelope: Uint8Array): SendResult {
-    return this.#node.engine.send({ channel: YJS_CHANNEL, to: memberId, data: envelope, epoch: 0 });
+  /** Without an `instance`, the envelope goes to whichever member has the id. */
+  send(to: string, instance: string | null, envelope: Uint8Array): SendResult {
+    return this.#node.engine.send({ channel: YJS_CHANNEL, to, instance, data: envelope, epoch: 0 });
   }
 
   onEvent(event: EngineEvent): void {
@@ -81,7 +82,8 @@ export class Router implements Feature {
     }
 
     if (decoded.message.type === 'bye') return;
-    this.send(from.id, encodeEnvelope(room, encodeMessage({ type: 'bye' }, decoded.session)));
+    const bye = encodeEnvelope(room, encodeMessage({ type: 'bye' }, decoded.session));
+    this.send(from.id, from.instance, bye);
   }
 
   /** The application's listeners run in between, and may connect or disconnect any room. */

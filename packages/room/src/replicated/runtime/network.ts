@@ -11,7 +11,8 @@ export function sendPacket(node: FeatureHost, to: Member, state: string, message
 }
 
 export function sendBytes(node: FeatureHost, to: Member, data: Uint8Array): void {
-  node.engine.send({ channel: REPLICATION_CHANNEL, to: to.id, data, epoch: 0 });
+  const { id, instance } = to;
+  node.engine.send({ channel: REPLICATION_CHANNEL, to: id, instance, data, epoch: 0 });
 }
 
 export function encodePacket(state: string, message: Message): Uint8Array {

@@ -9,18 +9,20 @@ import { leaderRecord, others } from './roster.ts';
 import { post, routeTo, sendVia } from './router.ts';
 import { epochOf, type View } from './view.ts';
 
-/** `to` is a member's id, or `null` for all other members. */
+/** `to` is a member's id, or `null` for all other members. `instance` narrows it to one (M1a). */
 export type Outgoing = Omit<Message<'channel'>, 'type' | 'base' | 'sequence'> & {
   to: string | null;
+  instance?: string | null;
   isDisposable?: boolean;
 };
 
 /** Returns false if no recipient has a route. */
 export function sendData(view: View, outgoing: Outgoing, redelivery?: Redelivery): boolean {
-  const { channel, to, data, epoch } = outgoing;
+  const { channel, to, instance, data, epoch } = outgoing;
   let isSent = false;
   for (const entry of others(view)) {
     if (to !== null && entry.record.id !== to) continue;
+    if (instance && entry.instance !== instance) continue;
     const route = redelivery?.routeTo(entry) ?? routeTo(view, entry.instance);
     if (route.length === 0) continue;
 
