@@ -20,6 +20,27 @@ describe('without pre-vote', () => {
     }
   });
 
+  it('Q6c: a voter that was paused and cut off does not depose the winner', async () => {
+    const voters = [...VOTERS, 'n4', 'n5'];
+    for (let seed = 1; seed <= 12; seed += 1) {
+      const sim = await led({ seed, vote: { voters, preVote: false } });
+      sim.crash('n1');
+      sim.restart('n1');
+      // By now, the election timeout of n3 has almost run out.
+      await sim.run(3600);
+
+      sim.pause('n3');
+      sim.net.partition([['n3']]);
+      await sim.run(8000);
+      const { epoch } = sim.node('n4').leadership;
+
+      sim.net.heal();
+      sim.resume('n3');
+      await sim.run(10_000);
+      expect(sim.node('n4').leadership.epoch, `seed ${seed}`).toBe(epoch);
+    }
+  });
+
   it('Q3c: a non-candidate that alone has the newest evidence leads', async () => {
     const nodes = VOTERS.map((id) => {
       const options = { voters: VOTERS, preVote: false, evidence: () => (id === 'n2' ? 0 : 1) };
