@@ -41,6 +41,22 @@ describe.each([['oldestNode()', () => oldestNode()]])(
       expect(sim.node('n1').leadership.epoch).toBe(epoch);
     });
 
+    it('A3a: a visible page that keeps freezing regains leadership promptly each time', async () => {
+      const sim = await tabs();
+      sim.leave('n2');
+      sim.hide('n1');
+      await sim.runUntil(() => leaderOf(sim, 'n1') === 'n3');
+
+      for (let round = 0; round < 8; round += 1) {
+        await sim.run(5000);
+        sim.freeze('n3');
+        await sim.run(15_000);
+        sim.thaw('n3');
+        const ms = await sim.runUntil(() => leaderOf(sim, 'n1') === 'n3');
+        expect(ms).toBeLessThan(AFTER_MS + 1500);
+      }
+    });
+
     it('B2: each tab switch moves leadership exactly once', async () => {
       const sim = await tabs();
       for (const id of ['n2', 'n3']) sim.hide(id);
