@@ -1,5 +1,6 @@
 import { isDue } from '../../context.ts';
 import { MAX_TIMEOUT_MS } from '../../links/pings.ts';
+import { isInGracePeriod } from '../../members/detector.ts';
 import { isAccused } from '../../members/entry.ts';
 import { pollSelfUpdate } from '../../members/gossip.ts';
 import { answeredAt, pingNow } from '../../members/pinger.ts';
@@ -21,6 +22,8 @@ interface CandidacyParts {
   readonly ineligibility: Ineligibility;
   /** Whether the others expect this node to take over, although one of them could lead instead. */
   isAwaited(): boolean;
+  /** Whether a working leader would hand over to this node, because it ranks higher (J2e). */
+  wouldPreempt(): boolean;
 }
 
 /**
@@ -29,8 +32,10 @@ interface CandidacyParts {
  */
 export class Candidacy {
   readonly #parts: CandidacyParts;
-  /** When this node's last stall ended, and whether it came soon after another. */
-  #lastStall = { endedAt: -Infinity, isRepeat: false };
+  /** When this node's last stall ended, and how many it has had in a row without a steady run. */
+  #stalls = { endedAt: -Infinity, count: 0 };
+  /** Whether this node has stalled repeatedly, and is still in the grace period that follows (M9). */
+  #isHeldUp = false;
   #wasCandidate = true;
   /** When this node became a candidate again, or `null` once the others know that it has. */
   #returnedAt: number | null = null;
@@ -53,8 +58,11 @@ export class Candidacy {
 
   stalled(gapMs: number): void {
     const { view, ineligibility } = this.#parts;
-    const isRepeat = view.now - gapMs < this.#lastStall.endedAt + STEADY_MS;
-    this.#lastStall = { endedAt: view.now, isRepeat };
+
+    // Only the time before this stall began was steady, however long the stall itself has lasted.
+    const isRepeat = view.now - gapMs < this.#stalls.endedAt + STEADY_MS;
+    this.#stalls = { endedAt: view.now, count: isRepeat ? this.#stalls.count + 1 : 1 };
+    this.#isHeldUp = isRepeat;
 
     // Each further stall restarts the wait. Under `highestId()`, this node would otherwise return
     // after a fixed time, and preempt the leader only to stall again.
@@ -74,19 +82,28 @@ export class Candidacy {
    * later failover to this node, and members that had stalled together would all withdraw.
    */
   #pollBusy(view: View): void {
-    const { ineligibility, current, isAwaited } = this.#parts;
-    const { endedAt, isRepeat } = this.#lastStall;
-    const isHeldUp = isRepeat && view.graceSince === endedAt;
-    if (!isHeldUp && !ineligibility.has('busy')) return;
+    const { ineligibility, current } = this.#parts;
+    if (!isInGracePeriod(view)) this.#isHeldUp = false;
+    if (!this.#isHeldUp && !ineligibility.has('busy')) return;
 
     // An unsteady leader is better than none, and better than one that would not run the job.
     const isLed = current.leader !== undefined && !isAccused(current.leader);
     const isDispensable = isLed ? hasSubstitute(view) : others(view).some(isEligible);
     if (!isDispensable) {
       clearIneligible(view, ineligibility, 'busy');
-    } else if (isHeldUp && view.self.record.candidate && isAwaited()) {
+    } else if (this.#isHeldUp && view.self.record.candidate && this.#isInTheWay) {
       markIneligible(view, ineligibility, 'busy', STEADY_MS);
     }
+  }
+
+  /** Whether the job is suffering because this node is a candidate. */
+  get #isInTheWay(): boolean {
+    const { isAwaited, wouldPreempt } = this.#parts;
+    if (isAwaited()) return true;
+
+    // Each handover that this node is too busy to accept stops the job until the offer expires. So
+    // does withdrawing in the middle of one, so a page that starts with two long tasks stays in line.
+    return wouldPreempt() && this.#stalls.count >= MIN_PREEMPTOR_STALLS;
   }
 
   #pollReturn(view: View): void {
@@ -96,6 +113,7 @@ export class Candidacy {
 
     const since = this.#returnedAt;
     if (since === null) return;
+    // One reply is not enough: the member with the slowest link may be the one that goes first.
     const isAnswered = unsuspected(view).every((entry) => answeredAt(view, entry) >= since);
     if (isAnswered || isDue(view, since + MAX_TIMEOUT_MS)) this.#returnedAt = null;
   }
@@ -107,3 +125,6 @@ export class Candidacy {
     pingNow(view);
   }
 }
+
+/** How many stalls in a row show that a node would keep failing to take over (E8d). */
+const MIN_PREEMPTOR_STALLS = 2;
