@@ -32,8 +32,11 @@ interface CandidacyParts {
  */
 export class Candidacy {
   readonly #parts: CandidacyParts;
-  /** When this node's last stall ended, and how many it has had in a row without a steady run. */
-  #stalls = { endedAt: -Infinity, count: 0 };
+  /**
+   * When this node's last stall ended, how many it has had in a row without a steady run, and
+   * whether an offer of leadership arrived during the last one.
+   */
+  #stalls = { endedAt: -Infinity, count: 0, hasMissedOffer: false };
   /** Whether this node has stalled repeatedly, and is still in the grace period that follows (M9). */
   #isHeldUp = false;
   #wasCandidate = true;
@@ -61,12 +64,28 @@ export class Candidacy {
 
     // Only the time before this stall began was steady, however long the stall itself has lasted.
     const isRepeat = view.now - gapMs < this.#stalls.endedAt + STEADY_MS;
-    this.#stalls = { endedAt: view.now, count: isRepeat ? this.#stalls.count + 1 : 1 };
+    const count = isRepeat ? this.#stalls.count + 1 : 1;
+    this.#stalls = { endedAt: view.now, count, hasMissedOffer: false };
     this.#isHeldUp = isRepeat;
 
     // Each further stall restarts the wait. Under `highestId()`, this node would otherwise return
     // after a fixed time, and preempt the leader only to stall again.
     if (ineligibility.has('busy')) markIneligible(view, ineligibility, 'busy', STEADY_MS);
+  }
+
+  /**
+   * Handles an offer of leadership. A leader that began to wait for this node during its stall has
+   * stopped the job, and nobody would run it until the transfer timed out. This node therefore
+   * returns to accept the offer, unless it is likely to stall again as the leader (E8e).
+   */
+  offered(): void {
+    const { view, ineligibility } = this.#parts;
+    const stalls = this.#stalls;
+    if (isInGracePeriod(view)) {
+      stalls.hasMissedOffer = true;
+    } else if (stalls.hasMissedOffer && stalls.count <= STARTUP_STALLS) {
+      clearIneligible(view, ineligibility, 'busy');
+    }
   }
 
   poll(): void {
@@ -79,10 +98,11 @@ export class Candidacy {
    * claim. If it keeps stalling, the members behind it would wait for it forever, so it withdraws.
    *
    * It does so only once they are waiting. If two stalls were enough, two long tasks would delay a
-   * later failover to this node, and members that had stalled together would all withdraw.
+   * later failover to this node, and members that had stalled together would all withdraw. It also
+   * withdraws if it would preempt, or the leader would stop its job for one offer after another.
    */
   #pollBusy(view: View): void {
-    const { ineligibility, current } = this.#parts;
+    const { ineligibility, current, isAwaited, wouldPreempt } = this.#parts;
     if (!isInGracePeriod(view)) this.#isHeldUp = false;
     if (!this.#isHeldUp && !ineligibility.has('busy')) return;
 
@@ -91,19 +111,9 @@ export class Candidacy {
     const isDispensable = isLed ? hasSubstitute(view) : others(view).some(isEligible);
     if (!isDispensable) {
       clearIneligible(view, ineligibility, 'busy');
-    } else if (this.#isHeldUp && view.self.record.candidate && this.#isInTheWay) {
+    } else if (this.#isHeldUp && view.self.record.candidate && (isAwaited() || wouldPreempt())) {
       markIneligible(view, ineligibility, 'busy', STEADY_MS);
     }
-  }
-
-  /** Whether the job is suffering because this node is a candidate. */
-  get #isInTheWay(): boolean {
-    const { isAwaited, wouldPreempt } = this.#parts;
-    if (isAwaited()) return true;
-
-    // Each handover that this node is too busy to accept stops the job until the offer expires. So
-    // does withdrawing in the middle of one, so a page that starts with two long tasks stays in line.
-    return wouldPreempt() && this.#stalls.count >= MIN_PREEMPTOR_STALLS;
   }
 
   #pollReturn(view: View): void {
@@ -126,5 +136,5 @@ export class Candidacy {
   }
 }
 
-/** How many stalls in a row show that a node would keep failing to take over (E8d). */
-const MIN_PREEMPTOR_STALLS = 2;
+/** A healthy page can have this many long tasks in a row while it starts. */
+const STARTUP_STALLS = 2;
