@@ -130,7 +130,7 @@ export class SlowPhase {
     }
 
     if (runners().length !== 1) this.#fail(`${runners().length} members run the job`);
-    if (this.#blocksMs.size === 0 && jobs.overlaps.length > 0) this.#fail(`${jobs.overlaps}`);
+    if (jobs.overlaps.length > 0) this.#fail(`${jobs.overlaps}`);
   }
 
   /** Each tab that tries to replace a hung leader adds writes to the browser's one slow disk. */

@@ -15,6 +15,13 @@ import {
 import type { Simulation } from '../../src/testing/simulator/simulate.ts';
 
 describe('lease', () => {
+  it('Q6e: a promise outlasts the eviction of its leader', async () => {
+    const sim = await led({ detection: { suspicionMs: 3000 }, vote: { stickyMs: 15_000 } });
+    sim.net.partition([['n1']]);
+    await runWatched(sim, 30_000);
+    expect(isLed(sim, ['n2', 'n3'])).toBe(true);
+  });
+
   it('Q6: starts when the heartbeat acknowledged by a majority was sent', async () => {
     // The round trip takes 200 ms, and heartbeats are 500 ms apart.
     const sim = await led({ latencyMs: [100, 100] });
