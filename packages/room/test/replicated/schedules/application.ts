@@ -255,7 +255,9 @@ function openLog(world: World, node: SimNode, version: number) {
       },
       buy(draft, id: string, call: ActionContext) {
         const seat = history.seats.get(id) as number;
-        if (draft.sold.includes(seat)) {
+        const isTaken = draft.sold.includes(seat);
+        history.onRun(id, { isPreview: call.isPreview, hasThrown: isTaken });
+        if (isTaken) {
           if (!call.isPreview) history.refused.add(id);
           throw new Error(`taken ${id}`);
         }
@@ -274,6 +276,7 @@ function openLog(world: World, node: SimNode, version: number) {
         const run = `${id} ${call.firstRunAt}`;
         if (call.isPreview && !call.isReplay) history.previews.add(run);
         history.check(!call.isReplay || history.previews.has(run), 'failure-replayed', id);
+        history.onRun(id, { isPreview: call.isPreview, hasThrown: true });
         append(draft, id);
         throw new Error(`refused ${id}`);
       },

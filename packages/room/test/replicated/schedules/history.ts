@@ -56,6 +56,8 @@ export class History {
   mayTruncate = false;
   /** The longest log that a strict observer has seen. */
   agreed: Log = [];
+  /** For each call that can throw and has run, whether it has only ever thrown, and on a host. */
+  readonly #unseenFailures = new Map<string, boolean>();
 
   check(condition: boolean, kind: string, detail: string): void {
     if (!condition) this.violations.push(`${kind}: ${detail}`);
@@ -68,6 +70,17 @@ export class History {
   /** A purchase conflicts if it was saved while its preview found the seat taken (R38a). */
   canConflict(id: string): boolean {
     return this.seats.has(id) || this.renames.has(id);
+  }
+
+  /** Records a run of an action that can throw. */
+  onRun(id: string, { isPreview, hasThrown }: { isPreview: boolean; hasThrown: boolean }): void {
+    const wasUnseen = this.#unseenFailures.get(id) ?? true;
+    this.#unseenFailures.set(id, wasUnseen && hasThrown && !isPreview);
+  }
+
+  /** Whether a call has failed on a host, and no preview or fork has ever shown it. */
+  isUnseenFailure(id: string): boolean {
+    return this.#unseenFailures.get(id) ?? false;
   }
 
   /** A log has each call at most once, in its caller's order, and one owner for each seat. */
@@ -243,6 +256,10 @@ export class Observer {
     if (pages.some((page) => page.#isTruncated)) return;
     history.counts.orphaned += this.shown.size;
     for (const id of this.shown) {
+      // R38 covers only the calls that a preview has run. A preview skips one that is already in
+      // the backlog as a failure, because its page has taken over a sibling tab's copy (R21).
+      if (history.isUnseenFailure(id)) continue;
+
       const isReported = pages.some((page) => page.#notices.has(`${id} false`));
       history.check(ids.has(id) || isReported, 'shown-and-lost', id);
     }
