@@ -1,6 +1,8 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { seeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { Dice } from '../../../../test-support/fuzz/dice.ts';
+import { Attachment, type UnshareReason } from '../../src/socket/attachment.ts';
+import { currentTab } from '../virtual-platform.ts';
 import {
   cursorsOf,
   type Editor,
@@ -27,6 +29,25 @@ async function play(options: OfficeOptions & { seed: number }, hasOutages: boole
   const edits = new Map<Editor, string[]>();
   const crashed: string[] = [];
   let count = 0;
+
+  // Without signaling, a member that suspects most of the others is isolated, and keeps a crashed
+  // leader for up to 20 s (M10a). Earlier crashes count toward that until they are evicted (M5a).
+  let heldUpAt = -Infinity;
+  const leaderOf = (tab: string) => sim.node(tab).leadership.current?.id ?? '';
+  const isHeldUp = (tab: string) =>
+    sim.node(tab).state === 'isolated' && crashed.includes(leaderOf(tab));
+  async function run(ms: number): Promise<void> {
+    await sim.run(ms);
+    if ([...editors.keys()].some(isHeldUp)) heldUpAt = sim.now;
+  }
+
+  // Only such a failover is slow enough for a socket to give up on the leader (Y38). If that tab
+  // leads later, it has no shared socket, so the others fall back too (Y39).
+  const fallbacks: string[] = [];
+  onFallback((tab, reason) => {
+    if (reason === 'no-leader' && sim.now < heldUpAt + 10_000) fallbacks.push(tab);
+    if (reason === 'unknown-url' && fallbacks.includes(leaderOf(tab))) fallbacks.push(tab);
+  });
 
   const open = async () => {
     const tab = `t${++count}`;
@@ -80,7 +101,7 @@ async function play(options: OfficeOptions & { seed: number }, hasOutages: boole
     },
   };
   async function type(ms: number): Promise<void> {
-    for (const end = sim.now + ms; sim.now <= end; await sim.run(dice.below(400)))
+    for (const end = sim.now + ms; sim.now <= end; await run(dice.below(400)))
       write(editors.get(dice.pick(sim.awake)) ?? dice.pick([...outsiders.values()]));
   }
 
@@ -90,12 +111,16 @@ async function play(options: OfficeOptions & { seed: number }, hasOutages: boole
   for (let step = 0; step < 8; step++) {
     const endings = editors.size > 2 ? (['close', 'crash'] as const) : [];
     await faults[dice.pick(['open', 'hang', ...endings, ...(hasOutages ? outages : [])])]();
-    // Without signaling, a mesh that loses a second member before it has replaced the first takes
-    // 20 s.
+    // A mesh needs this long for an ordinary failover.
     await type(options.engine === 'mesh' ? 7000 : dice.below(3000));
   }
+
+  // The tabs have 8 s to agree, from the last edit or from the end of an isolated member's wait.
+  const endedAt = sim.now;
+  const settlesAt = () => Math.min(Math.max(heldUpAt, endedAt), endedAt + 20_000) + 8000;
+  while (sim.now < settlesAt()) await run(250);
   // A provider that has reconnected is without its cursor for up to 15 s, also on a plain socket.
-  await sim.run(hasOutages ? 40_000 : 8000);
+  if (hasOutages || fallbacks.length > 0) await sim.run(32_000);
 
   for (const editor of editors.values()) {
     const { room, tab } = editor;
@@ -112,10 +137,32 @@ async function play(options: OfficeOptions & { seed: number }, hasOutages: boole
     }
     // Like a plain socket, a shared one must not report `connected` twice in a row (Y31a).
     expect(editor.statuses.join(' '), tab).not.toMatch(/\bconnected connected/);
-    if (!hasOutages) expect(editor.statuses, tab).toEqual(['connected']);
+    if (hasOutages) continue;
+
+    // A socket that is open when it falls back closes first (Y38a).
+    const reconnects = fallbacks
+      .filter((each) => each === tab)
+      .flatMap(() => ['disconnected', 'connected']);
+    const allowed = ['connected', ...reconnects];
+    expect(editor.statuses, tab).toEqual(allowed.slice(0, editor.statuses.length));
+    expect(editor.statuses.at(-1), tab).toBe('connected');
   }
-  const connected = network.open.filter(({ tab }) => editors.has(tab));
-  expect([connected.length, unshared]).toEqual([1, []]);
+
+  const sharing = [...editors.keys()].filter((tab) => !fallbacks.includes(tab));
+  const connected = network.open.filter(({ tab }) => sharing.includes(tab));
+  const hasLeaderFallenBack = fallbacks.some((tab) => editors.has(tab) && leaderOf(tab) === tab);
+  expect([connected.length, unshared]).toEqual([hasLeaderFallenBack ? 0 : 1, []]);
+}
+
+/** Reports each socket that stops sharing, until the test ends. */
+function onFallback(listener: (tab: string, reason: UnshareReason) => void): void {
+  const { unshare } = Attachment.prototype;
+  const spy = vi.spyOn(Attachment.prototype, 'unshare');
+  spy.mockImplementation(function (this: Attachment, reason, cause) {
+    listener(currentTab(), reason);
+    unshare.call(this, reason, cause);
+  });
+  onTestFinished(() => spy.mockRestore());
 }
 
 const OUTAGE = ['outage'] as const;
