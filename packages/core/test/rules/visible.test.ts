@@ -57,6 +57,28 @@ describe.each([['oldestNode()', () => oldestNode()]])(
       }
     });
 
+    it('A3a: a page that keeps handing leadership back is not forgiven for a later pause', async () => {
+      const sim = await tabs();
+      const { leadership } = sim.node('n3');
+      let termCount = 0;
+      const handBack = () => {
+        termCount += 1;
+        void leadership.resign();
+      };
+      leadership.addEventListener('change', () => leadership.isSelf && handBack());
+      sim.leave('n2');
+      sim.hide('n1');
+
+      for (let round = 0; round < 20; round += 1) {
+        await sim.run(26_000);
+        sim.pause('n3');
+        await sim.run(4000);
+        sim.resume('n3');
+      }
+      // The waits of 5 s, 10 s, 20 s and so on add up to these ten minutes.
+      expect(termCount).toBe(7);
+    });
+
     it('B2: each tab switch moves leadership exactly once', async () => {
       const sim = await tabs();
       for (const id of ['n2', 'n3']) sim.hide(id);
