@@ -49,6 +49,29 @@ describe.each(ENGINES)('over the %s engine', (engine) => {
   });
 
   it.each([
+    ['n1', 'n2'],
+    ['n2', 'n1'],
+  ])('L2a: the largest generation from %s leaves room for another session', async (from, to) => {
+    const { sim, db } = await start();
+    await sim.run(2000);
+    let isForged = false;
+    const packets = intercept(sim, from, (packet, target) => {
+      if (isForged || target !== to) return packet;
+      isForged = true;
+      return { ...packet, generation: Number.MAX_SAFE_INTEGER };
+    });
+
+    await settle(sim, db('n2').echo('may be interrupted'));
+    await sim.run(2000);
+    expect(await settle(sim, db('n2').echo('last'))).toBe('last');
+
+    await sim.run(2000);
+    const count = packets.length;
+    await sim.run(10_000);
+    expect(packets).toHaveLength(count);
+  });
+
+  it.each([
     { lie: 'that were never sent', extra: 5 },
     { lie: 'that were lost', extra: 1 },
   ])('L2a: an acknowledgment of messages $lie starts a new session', async ({ extra }) => {
