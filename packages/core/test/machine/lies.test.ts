@@ -1,6 +1,7 @@
 // A member sends well-formed but false records. They must not override what other members say about
 // themselves, and the cluster must recover soon after the liar leaves.
 import { describe, expect, it } from 'vitest';
+import type { Member } from '../../src/base/member.ts';
 import type { MemberRecord } from '../../src/engines/mesh/machine/wire/record.ts';
 import { deliver, hello, paired, record } from './bench.ts';
 import { instancesOf, linkedTrio, MachineNetwork } from './machine-network.ts';
@@ -188,6 +189,13 @@ describe('lies about members without a direct link', () => {
 
   it('M3: the leader refutes a report that it stepped down', () => {
     expectForgotten({ id: 'a', instance: 'a-1', startedAt: 1000, claimed: 1, yielded: 9 });
+  });
+
+  it('M3: the leader also refutes one that has its current incarnation', () => {
+    const { incarnation } = rowWithLiar().at('a-1').leader as Member;
+    const forged = { id: 'a', instance: 'a-1', startedAt: 1000, claimed: 1, yielded: 9 };
+    // The higher birth makes it the greater of the two records.
+    expectForgotten({ ...forged, incarnation, birth: 50 });
   });
 
   it('M1: a member stays connected when its only neighbor is reported replaced', () => {
