@@ -50,7 +50,11 @@ export async function finish(world: World): Promise<void> {
   const { leader } = world;
   const main = world.requests.findLast(({ kind }) => kind === 'main');
   const hasMainEnded = main?.status === 'finished' && main.platform === leader?.platform;
-  await expectRequests(world, hasMainEnded ? 0 : 3, () => sim.run(SETTLE_MS));
+  // A page that has just loaded may have asked for a retry before it learned of the end (H21l).
+  const retryCount = world.pages.filter(
+    ({ shows, feed }) => shows !== 'events' && feed.getSnapshot().status === 'connecting',
+  ).length;
+  await expectRequests(world, hasMainEnded ? retryCount : 3, () => sim.run(SETTLE_MS));
   if (hasMainEnded && world.leader && world.leader !== leader) reached.add('an idle leader left');
 
   world.expectParity();
