@@ -62,7 +62,8 @@ export class Application {
       const calls = event.calls.map(({ input, fate }) => `${idOfInput(String(input))} ${fate}`);
       const { sim, trace } = this.#world;
       trace?.push(`${sim.now} ${observer.name} rollback [${calls}] ${event.isTruncated}`);
-      observer.onRollback(state.isReady ? state.value.log : null, event);
+      const hasPartialLog = this.#world.build.partialLogs.has(this.node.instance);
+      observer.onRollback(state.isReady ? state.value.log : null, event, hasPartialLog);
     });
     state.subscribe(({ version: current, log }) => {
       if (!state.isReady || state !== this.state) return;

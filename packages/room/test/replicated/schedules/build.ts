@@ -10,6 +10,8 @@ export interface Build {
   readonly replicated: typeof replicated;
   /** Can be changed at any time. */
   readonly limits: Limits;
+  /** The instances that have left a history before they had fetched all of its log. */
+  readonly partialLogs: Set<string>;
 }
 
 /** Replaces bounds that a short schedule of a few members would never reach. */
@@ -44,14 +46,16 @@ export async function buildReplicated(edits: readonly Edit[] = []): Promise<Buil
     logChunks: Infinity,
     wholeBytes: Infinity,
   };
-  const load = compileFunction(outputFiles[0]?.text ?? '', ['module', 'require', 'testLimits']);
-  load(module, createRequire(SOURCE), limits);
-  return { replicated: module.exports.replicated, limits };
+  const partialLogs = new Set<string>();
+  const parameters = ['module', 'require', 'testLimits', 'partialLogs'];
+  const load = compileFunction(outputFiles[0]?.text ?? '', parameters);
+  load(module, createRequire(SOURCE), limits, partialLogs);
+  return { replicated: module.exports.replicated, limits, partialLogs };
 }
 
 /** Returns the bundler's plugin for these edits. Throws if one no longer matches the source. */
 export function editReplicated(edits: readonly Edit[]): Plugin {
-  return applyEdits(SOURCE, [...ADJUSTABLE_LIMITS, ...edits]);
+  return applyEdits(SOURCE, [...ADJUSTABLE_LIMITS, REPORT_PARTIAL_LOGS, ...edits]);
 }
 
 const SOURCE = path.join(import.meta.dirname, '../../../src/replicated');
@@ -74,4 +78,11 @@ const ADJUSTABLE_LIMITS: readonly Edit[] = [
     'last - MAX_LOG_CHUNKS',
     'last - Math.min(MAX_LOG_CHUNKS, testLimits.logChunks)',
   ],
+];
+const REPORT_PARTIAL_LOGS: Edit = [
+  'protocol/client/backlog.ts',
+  'backlog: readonly Chunk[] = []): void {',
+  `backlog: readonly Chunk[] = []): void {
+    const { first, last, chunks } = former.log;
+    if (Object.keys(chunks).length <= last - Math.max(first, 1)) partialLogs.add(this.#env.self);`,
 ];

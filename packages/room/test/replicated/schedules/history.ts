@@ -197,11 +197,20 @@ export class Observer {
     return isMerge;
   }
 
-  /** @param log - The value at the time of the event, or `null` if a hot reload is hiding it. */
-  onRollback(log: Log | null, { calls, isTruncated }: RollbackEvent<unknown>): void {
+  /**
+   * @param log - The value at the time of the event, or `null` if a hot reload is hiding it.
+   * @param hasPartialLog - Whether this page has left a history before it had fetched its whole log
+   * (R13). That log was then too short to rule out a loss (R23).
+   */
+  onRollback(
+    log: Log | null,
+    { calls, isTruncated }: RollbackEvent<unknown>,
+    hasPartialLog: boolean,
+  ): void {
     const history = this.#history;
     history.check(!this.isStrict || calls.length === 0, 'rolled-back', this.name);
-    history.check(!isTruncated || history.mayTruncate, 'spurious-truncation', this.name);
+    const mayTruncate = history.mayTruncate || hasPartialLog;
+    history.check(!isTruncated || mayTruncate, 'spurious-truncation', this.name);
     history.check(isTruncated || calls.length > 0, 'empty-notice', this.name);
     if (isTruncated) history.counts.truncated += 1;
     this.#isTruncated ||= isTruncated;

@@ -25,6 +25,7 @@ async function run(world: World): Promise<World> {
   const { build } = world;
   const { seed } = world.sim;
   const { violations } = world.history;
+  build.partialLogs.clear();
   Object.assign(build.limits, {
     records: world.hasFewRecords ? 2 : Infinity,
     retiredGroups: world.forgetsCallers ? 1 : Infinity,
