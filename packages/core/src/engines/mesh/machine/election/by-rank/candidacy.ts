@@ -37,7 +37,7 @@ export class Candidacy {
    * whether an offer of leadership arrived during the last one.
    */
   #stalls = { endedAt: -Infinity, count: 0, hasMissedOffer: false };
-  /** Whether this node has stalled repeatedly, and is still in the grace period that follows (M9). */
+  /** Whether this node has stalled repeatedly, and is still in its grace period (M9). */
   #isHeldUp = false;
   #wasCandidate = true;
   /** When this node became a candidate again, or `null` once the others know that it has. */
