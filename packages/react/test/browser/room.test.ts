@@ -77,7 +77,8 @@ test("Fast Refresh replaces the actions of the guide's room, which exists only i
 
 test("J2a: Fast Refresh restarts the guide's job with the new code, in the same term", async () => {
   const job = readSnippet('docs/guide/frameworks.md', 'function KeepAlive')
-    .replace(/await fetch.*/, "runs.push('old ' + node.leadership.epoch);")
+    .replace(/^async function ping.*/ms, '')
+    .replace('ping()', "Promise.resolve(runs.push('old ' + node.leadership.epoch))")
     .replace('5000', 'Infinity');
   const edited = job
     .replace(/^import .*/gm, '')
