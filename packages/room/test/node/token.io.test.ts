@@ -32,7 +32,9 @@ async function reconnectWith(
   });
 
   await context.expect.poll(() => admissions, SOON).toBeGreaterThan(1);
-  await ann.actions.add('milk', { final: true });
+  // The server admits the page before the page knows that, and until then a final call can reject.
+  const reachServer = () => ann.actions.add('milk', { final: true }).then(() => 'confirmed');
+  await context.expect.poll(reachServer, SOON).toBe('confirmed');
   return faults;
 }
 
