@@ -26,7 +26,7 @@ try {
       'Browsers keep a database only for localhost and HTTPS. Open this page on the computer that runs the demo.',
     );
   if (!navigator.storage.getDirectory)
-    throw new Error('This browser has no file system for a database. Try a newer one.');
+    throw new Error('This page needs Chrome 108, Firefox 114, Safari 16.4 or newer.');
   const name = nameIn(new URL(location.href));
   // Rejects if storage is blocked, in which case the page would wait for a leader forever.
   await navigator.storage.getDirectory();
