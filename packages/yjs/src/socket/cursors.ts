@@ -113,6 +113,22 @@ export class Cursors {
     }
   }
 
+  /**
+   * Makes the provider clear its own cursor, as `setLocalState(null)` would. An unloading page
+   * still runs for a moment. If it heard on y-websocket's BroadcastChannel that its cursor had been
+   * removed, it would announce that cursor again, which everybody would then see for 30 s.
+   */
+  clearOwn(): void {
+    for (const [address, { own }] of this.#documents) {
+      if (!own || own.state === REMOVED) continue;
+
+      // Awareness refutes the removal of its own state unless that state is falsy.
+      const emptied = { id: own.id, clock: own.clock + 1, state: 'false' };
+      const removed = { id: own.id, clock: own.clock + 2, state: REMOVED };
+      this.#output.toProvider(this.#frameOf(address, [emptied, removed]));
+    }
+  }
+
   close(): void {
     for (const address of this.#documents.keys()) this.#forget(address);
   }

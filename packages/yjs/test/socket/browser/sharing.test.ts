@@ -149,6 +149,25 @@ describe('y-websocket tabs that unload', () => {
     expect(await first.view()).toMatchObject({ statuses: ['connected'], closeCodes: [] });
   });
 
+  // A closing tab runs for some milliseconds after `pagehide`. Here it does so until the test ends.
+  it.each(['first', 'second'] as const)(
+    'Y36: the unloading %s tab does not restore its cursor over the BroadcastChannel',
+    async (name) => {
+      const office = await start('tabs');
+      const open = (each: string) => office.open(each, { disableBc: false });
+      const writers = { first: await open('first'), second: await open('second') };
+      const staying = await open('third');
+      await office.settle();
+
+      const tab = office.forget(writers[name]);
+      await tab.evaluate(() => dispatchEvent(new PageTransitionEvent('pagehide')));
+      // An application's own listeners can still move the cursor, as when its editor loses focus.
+      await writers[name].run((room) => app.at(room).awareness.setLocalStateField('cursor', null));
+      await staying.write('a');
+      await office.settle();
+    },
+  );
+
   it('Y36: no cursor stays behind when all tabs close with their leader', async () => {
     const office = await start('tabs');
     const [first, second] = [await office.open('first'), await office.open('second')];
