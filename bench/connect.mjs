@@ -5,6 +5,7 @@
 // including signaling.
 import { randomUUID } from 'node:crypto';
 import { chromium } from 'playwright-core';
+import { chromiumOptions } from '../test-support/browsers/chromium-options.mjs';
 import { chromium as chromiumProgram } from '../test-support/browsers/programs.mjs';
 import { Network, NO_MDNS, SERVER_ADDRESS } from '../test-support/network/network.mjs';
 import { canCreateNamespaces, iproute2, python } from '../test-support/network/programs.mjs';
@@ -30,14 +31,21 @@ export async function run({ isSmoke, isSmall }) {
   const network = new Network();
   await network.addDistantHosts([HOST, GUEST]);
   const { url, peerPort } = await startServers(network);
-  // Pages get the APIs that they would have with HTTPS.
-  const flags = [NO_MDNS, `--unsafely-treat-insecure-origin-as-secure=${url}`];
+
+  // Pages get the APIs that they would have with HTTPS. The headless shell would ignore this flag.
+  const asSecure = `--unsafely-treat-insecure-origin-as-secure=${url}`;
+  const options = chromiumOptions('--no-proxy-server', NO_MDNS, asSecure);
   const browsers = await Promise.all(
-    [HOST, GUEST].map((id) => chromium.launch(network.chromiumOptions(id, ...flags))),
+    [HOST, GUEST].map((id) => chromium.launch(network.launchOptions(id, options))),
   );
   try {
     const pages = await Promise.all(browsers.map((browser) => browser.newPage()));
-    await Promise.all(pages.map((page) => page.goto(url)));
+    for (const page of pages) {
+      await page.goto(url);
+      const isSecure = await page.evaluate(() => isSecureContext);
+      if (!isSecure) throw new Error('The page is not in a secure context.');
+    }
+
     const setup = { network, pages, peerPort };
     // Warms up both browsers.
     if (!isSmoke) await compare(setup, { ...CASES[0], rttMs: 0, rounds: 1 });
