@@ -1,6 +1,7 @@
-// Rooms on Node, in a folder and in PostgreSQL, beside a bare `ws` server that saves to PostgreSQL
-// and a Hocuspocus server that stores nothing. Each server is a process of its own, and all clients
-// share this one. bench/README.md describes each measurement.
+// Rooms on Node, in a folder and in PostgreSQL, beside a Hocuspocus server and a bare `ws` server
+// that also commit to PostgreSQL before they answer, and a Hocuspocus server that stores nothing.
+// Each server is a process of its own, and all clients share this one. bench/README.md describes
+// each measurement.
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
@@ -27,8 +28,13 @@ export async function run({ isSmoke, isSmall }) {
     for (const [name, env, visit] of [
       ['a folder', { DIRECTORY }, visitRoom],
       ['PostgreSQL', { DATABASE_URL }, visitRoom],
+      [
+        'Hocuspocus, committing to PostgreSQL',
+        { CONTENDER: 'committing-hocuspocus', DATABASE_URL },
+        visitDocument,
+      ],
       ['bare `ws` and PostgreSQL', { CONTENDER: 'bare', DATABASE_URL }, visitBare],
-      ['Hocuspocus', { CONTENDER: 'hocuspocus' }, visitDocument],
+      ['Hocuspocus, saving nothing', { CONTENDER: 'hocuspocus' }, visitDocument],
     ])
       row([name, ...(await measureActions(env, visit, plan))]);
     console.log();

@@ -34,7 +34,7 @@ export async function visitBare(port, name) {
   };
 }
 
-/** `act()` resolves once the server has acknowledged an edit, which it does without saving it. */
+/** `act()` resolves once the server has acknowledged an edit. */
 export async function visitDocument(port, name, _user, WebSocket = PlainSocket) {
   const url = `ws://127.0.0.1:${port}`;
   const websocketProvider = new HocuspocusProviderWebsocket({ url, WebSocketPolyfill: WebSocket });

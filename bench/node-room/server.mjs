@@ -62,6 +62,24 @@ async function serveStoredHocuspocus() {
 }
 
 /**
+ * Commits each update to PostgreSQL before Hocuspocus applies and acknowledges it. It appends a
+ * row, which is cheaper than saving the document, and never compacts or loads those rows.
+ */
+async function serveCommittingHocuspocus() {
+  const pool = await openPool();
+  await pool.query('CREATE TABLE updates (id bigserial PRIMARY KEY, name text, content bytea)');
+
+  const SYNC_REQUEST = 0;
+  return serveHocuspocus({
+    async beforeSync({ documentName, type, payload }) {
+      if (type === SYNC_REQUEST) return;
+      const values = [documentName, payload];
+      await pool.query('INSERT INTO updates (name, content) VALUES ($1, $2)', values);
+    },
+  });
+}
+
+/**
  * Saves each action and broadcasts the result. It has no presence, retries, leases or offline
  * copies.
  */
@@ -91,6 +109,7 @@ const SERVERS = {
   doyen: serveRooms,
   hocuspocus: serveHocuspocus,
   'stored-hocuspocus': serveStoredHocuspocus,
+  'committing-hocuspocus': serveCommittingHocuspocus,
   bare: serveBare,
 };
 
