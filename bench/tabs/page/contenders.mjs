@@ -41,4 +41,49 @@ export const contenders = {
     };
     navigator.locks.request(name, lead).catch(lost);
   },
+
+  /**
+   * A Web Lock with the heartbeat that its user would add. The next tab in line pings the leader,
+   * which needs no timer to answer, and steals the lock after 3 s without an answer.
+   */
+  'locks-heartbeat'(name, { led, lost }) {
+    const channel = new globalThis.BroadcastChannel(name);
+    let isLeader = false;
+    let silentSeconds = 0;
+    channel.onmessage = ({ data }) => {
+      if (data === 'pong') silentSeconds = 0;
+      else if (isLeader) channel.postMessage('pong');
+    };
+
+    function watchLeader(onLeading) {
+      const waiting = new AbortController();
+      const lead = () => {
+        clearInterval(timer);
+        isLeader = true;
+        led();
+        onLeading();
+        return new Promise(() => undefined);
+      };
+      const onLoss = () => {
+        if (!isLeader) return;
+        isLeader = false;
+        lost();
+        queue();
+      };
+
+      silentSeconds = 0;
+      const timer = setInterval(() => {
+        channel.postMessage('ping');
+        if (++silentSeconds !== 3) return;
+        waiting.abort();
+        navigator.locks.request(name, { steal: true }, lead).catch(onLoss);
+      }, 1000);
+      navigator.locks.request(name, { signal: waiting.signal }, lead).catch(onLoss);
+    }
+
+    // Without this second lock, all waiting tabs would steal the first from each other.
+    const queue = () => navigator.locks.request(`${name}/next`, () => new Promise(watchLeader));
+    void queue();
+    return channel;
+  },
 };
