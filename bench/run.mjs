@@ -12,6 +12,7 @@ const PARTS = [
   'mesh',
   'connect',
   'failover',
+  'needless',
   'crowd',
   'server',
   'node-room',

@@ -1,5 +1,5 @@
 // Each contender reports when its job starts and stops, and returns a function that counts the
-// members that it sees. Both rivals announce their own departure in `beforeunload`. Every setting
+// members that it sees. The rivals announce their own departure in `beforeunload`. Every setting
 // is the default, except that the servers are local and nobody uses STUN.
 import { join } from '@doyen/core';
 import { webrtc } from '@doyen/webrtc';
@@ -35,9 +35,43 @@ async function startDoyen() {
   return () => node.members.length;
 }
 
-async function startTrystero() {
+function joinTrystero() {
   const network = { relayConfig: { urls: [query.nostrUrl] }, rtcConfig: { iceServers: [] } };
-  const room = joinRoom({ appId: 'failover', ...network }, query.room);
+  return joinRoom({ appId: 'failover', ...network }, query.room);
+}
+
+/**
+ * Trystero with the heartbeat that its user would add. A member is present until it leaves, or has
+ * been silent for the timeout. Each has its own timer, because polling would add to that wait.
+ */
+async function startHeartbeat() {
+  const room = joinTrystero();
+  const timers = new Map();
+  const update = () => elect(selfId, [...timers.keys()]);
+
+  function forget(id) {
+    clearTimeout(timers.get(id));
+    timers.delete(id);
+    update();
+  }
+
+  function renew(id) {
+    clearTimeout(timers.get(id));
+    timers.set(id, setTimeout(forget, Number(query.timeoutMs), id));
+    update();
+  }
+
+  const heartbeat = room.makeAction('heartbeat');
+  heartbeat.onMessage = (_, { peerId }) => renew(peerId);
+  setInterval(() => heartbeat.send(null), 1000);
+  room.onPeerJoin = renew;
+  room.onPeerLeave = forget;
+  update();
+  return () => timers.size + 1;
+}
+
+async function startTrystero() {
+  const room = joinTrystero();
   const otherIds = () => Object.keys(room.getPeers());
 
   const update = () => elect(selfId, otherIds());
@@ -78,15 +112,31 @@ async function startYWebrtc() {
  * Blocks the main thread with a synchronous request that is never answered. As in an endless loop,
  * the browser's network threads keep running, but this leaves the cores to the other browsers.
  */
+function hang() {
+  const request = new XMLHttpRequest();
+  request.open('GET', query.silentUrl, false);
+  request.send();
+}
+
+/** Uses a message, because a hidden tab would delay a timer, and so the fault, by up to a second. */
 globalThis.hangSoon = () => {
-  setTimeout(() => {
-    const request = new XMLHttpRequest();
-    request.open('GET', query.silentUrl, false);
-    request.send();
-  });
+  const { port1, port2 } = new MessageChannel();
+  port1.onmessage = hang;
+  port2.postMessage(null);
 };
 
-const contenders = { doyen: startDoyen, trystero: startTrystero, 'y-webrtc': startYWebrtc };
+let visibilityChangedAt = performance.now();
+document.addEventListener('visibilitychange', () => {
+  visibilityChangedAt = performance.now();
+});
+globalThis.hiddenForMs = () => (document.hidden ? performance.now() - visibilityChangedAt : 0);
+
+const contenders = {
+  doyen: startDoyen,
+  heartbeat: startHeartbeat,
+  trystero: startTrystero,
+  'y-webrtc': startYWebrtc,
+};
 contenders[query.contender]().then((countMembers) => {
   globalThis.countMembers = countMembers;
 });

@@ -35,8 +35,13 @@ export class LeaderLog {
     return this.#replay().most;
   }
 
+  /** The same, but only counting the moments at or after `at` when a tab gained leadership. */
+  mostAfter(at) {
+    return this.#replay(at).most;
+  }
+
   /** Sorts by timestamp, because reports from different processes arrive out of order. */
-  #replay() {
+  #replay(countFrom = -Infinity) {
     const leaders = new Set();
     let most = 0;
     let since = null;
@@ -44,7 +49,7 @@ export class LeaderLog {
       if (leaders.has(tab) === delta > 0) continue;
       if (delta > 0) leaders.add(tab);
       else leaders.delete(tab);
-      most = Math.max(most, leaders.size);
+      if (delta > 0 && at >= countFrom) most = Math.max(most, leaders.size);
       since = at;
     }
     return { leaders, most, since };

@@ -166,11 +166,12 @@ export class Network {
 
   /**
    * Sets the round trip between any two distant hosts and between each of them and the servers.
-   * `lossRate`, from 0 to 1, applies to the packets of `lossyHost` in both directions.
+   * `lossRate`, from 0 to 1, applies to the packets of `lossyHost` in both directions. Other hosts
+   * keep their rates. Returns how many packets that host has lost since its rate was last set.
    */
   async setConditions({ rttMs, lossRate, lossyHost }) {
     this.#router.stdin.write(`${rttMs / 2} ${lossRate} ${addressOf(lossyHost)}\n`);
-    await this.#untilRouterAnswers();
+    return Number(await this.#untilRouterAnswers());
   }
 
   /**
@@ -302,8 +303,9 @@ export class Network {
   }
 
   async #untilRouterAnswers() {
-    const { done } = await this.#routerLines.next();
+    const { done, value } = await this.#routerLines.next();
     if (done) throw new Error('The router has exited. It needs access to /dev/net/tun.');
+    return value;
   }
 
   #configure(name, ...commands) {

@@ -2,8 +2,9 @@
 
 Usage: router.py DEVICE=ADDRESS...
 
-Each line on stdin sets the conditions: "ONE_WAY_MS LOSS_RATE LOSSY_ADDRESS". The router prints a line
-when it has started and after each change, and exits when stdin closes.
+Each line on stdin sets everybody's delay and one address's loss: "ONE_WAY_MS LOSS_RATE ADDRESS". The
+router answers with the number of packets that this address has lost since its last line. It also
+prints a line when it has started, and exits when stdin closes.
 
 This is Python because Node cannot create a TUN device, and many container kernels lack netem.
 """
@@ -31,7 +32,9 @@ def create_device(name):
 
 
 def route(devices):
-    delay_s, loss_rate, lossy_address = 0, 0, None
+    delay_s = 0
+    loss_rates = {}
+    lost_counts = collections.Counter()
     queue = collections.deque()
     while True:
         timeout_s = max(0, queue[0][0] - time.monotonic()) if queue else None
@@ -41,14 +44,16 @@ def route(devices):
             if file == STDIN:
                 if not data:
                     return
-                delay_ms, rate, address = data.decode().split()
-                delay_s, loss_rate = float(delay_ms) / 1000, float(rate)
-                lossy_address = socket.inet_aton(address)
-                print('changed', flush=True)
+                for line in data.decode().splitlines():
+                    delay_ms, rate, text = line.split()
+                    address = socket.inet_aton(text)
+                    delay_s, loss_rates[address] = float(delay_ms) / 1000, float(rate)
+                    print(lost_counts.pop(address, 0), flush=True)
                 continue
             source, destination = data[12:16], data[16:20]
-            is_lost = lossy_address in (source, destination) and random.random() < loss_rate
-            if destination in devices and not is_lost and len(queue) < MAX_QUEUED_PACKETS:
+            losers = [end for end in (source, destination) if random.random() < loss_rates.get(end, 0)]
+            lost_counts.update(losers)
+            if destination in devices and not losers and len(queue) < MAX_QUEUED_PACKETS:
                 queue.append((time.monotonic() + delay_s, devices[destination], data))
         while queue and queue[0][0] <= time.monotonic():
             _, device, packet = queue.popleft()

@@ -45,6 +45,16 @@ describe('LeaderLog', () => {
     log.leads('b', 25);
     expect(log.successionAfter(20, 'a')).toBe(25);
   });
+
+  it('counts only the overlaps that begin after a fault', () => {
+    const log = new LeaderLog();
+    log.leads('a', 5);
+    log.leads('b', 10);
+    log.loses('a', 15);
+    expect(log.mostAfter(20)).toBe(0);
+    log.leads('c', 25);
+    expect(log.mostAfter(20)).toBe(2);
+  });
 });
 
 describe('results', () => {
