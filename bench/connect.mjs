@@ -66,10 +66,16 @@ export async function run({ isSmoke, isSmall }) {
 async function compare(setup, { rounds, targets, ...conditions }) {
   const names = ['PeerJS', ...Object.keys(targets)];
   const times = Object.fromEntries(names.map((name) => [name, []]));
+  let totalLost = 0;
   for (let round = 0; round < rounds; round += 1) {
-    for (const name of round % 2 ? names : names.toReversed())
-      times[name].push(await timeGuest(setup, name, conditions));
+    for (const name of round % 2 ? names : names.toReversed()) {
+      const { elapsedMs, lostCount } = await timeGuest(setup, name, conditions);
+      times[name].push(elapsedMs);
+      totalLost += lostCount;
+    }
   }
+
+  if (conditions.lossRate > 0 && totalLost === 0) throw new Error('The router dropped no packets.');
   return times;
 }
 
@@ -80,9 +86,9 @@ async function timeGuest({ network, pages: [host, guest], peerPort }, name, cond
   await host.evaluate(start, { ...options, id: 'host' });
   await network.setConditions({ ...conditions, lossyHost: GUEST });
   const elapsedMs = await guest.evaluate(start, { ...options, id: 'guest' });
-  await network.setConditions({ rttMs: 0, lossRate: 0, lossyHost: GUEST });
+  const lostCount = await network.setConditions({ rttMs: 0, lossRate: 0, lossyHost: GUEST });
   for (const page of [guest, host]) await page.evaluate(() => globalThis.cleanUp?.());
-  return elapsedMs;
+  return { elapsedMs, lostCount };
 }
 
 function report({ rttMs, lossRate, targets }, times) {

@@ -18,10 +18,9 @@ const REST_MS = 2000;
 const RENEWAL_MS = 15_000;
 /** Covers every other period: the heartbeats, and WebRTC's own checks of a connection. */
 const KEEPALIVE_MS = 3000;
-/** A tab that has only just been hidden still behaves much like a visible one. */
+/** Doyen takes a silence within 30 s of hiding for a locked phone, and reacts sooner (M22). */
 const HIDDEN_MS = 31_000;
 const FAULT_GAP_MS = 1000;
-const ANSWER_MS = 1000;
 
 const CONTENDERS = [...WITH_HEARTBEAT, ...WITHOUT_HEARTBEAT];
 
@@ -91,7 +90,7 @@ async function sampleAll(rooms, { fault, isHidden, round, samples }) {
       await sleep(FAULT_GAP_MS * ((index + round) % rooms.length));
       const elapsedMs = await room.timeFailover(hosts[index], injectors[index], LIMIT_MS);
 
-      if (await isAnswering(hosts[index].tab)) {
+      if (await hosts[index].tab.isAnswering()) {
         throw new Error(`The host of ${room.label} still runs, although it ${fault.title}.`);
       }
       if (elapsedMs === Infinity && fault !== HANG) {
@@ -100,10 +99,4 @@ async function sampleAll(rooms, { fault, isHidden, round, samples }) {
       return elapsedMs;
     }),
   );
-}
-
-/** A hung tab never answers, and a closed or crashed one may also reject. */
-function isAnswering(tab) {
-  const ask = async () => tab.evaluate(() => true);
-  return Promise.race([ask().catch(() => false), sleep(ANSWER_MS, false)]);
 }

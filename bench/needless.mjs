@@ -11,6 +11,8 @@ import { row, table } from './statistics.mjs';
 
 const SIZE = 3;
 const STALL_MS = 2500;
+/** A fault starts at a random time within this period, which is that of the heartbeats. */
+const PHASE_MS = 1000;
 
 // `gapMs` separates the contenders' faults, because a stalled page keeps a core busy.
 const FAULTS = [
@@ -21,7 +23,11 @@ const FAULTS = [
     title: 'the host loses 20% of its packets for 15 s',
     run: (room) => losePackets(room.host, 0.2, 15_000),
   },
-  { title: 'the host stalls for 2.5 s', run: (room) => stall(room.host), gapMs: STALL_MS },
+  {
+    title: 'the host stalls for 2.5 s',
+    run: (room) => stall(room.host),
+    gapMs: STALL_MS + PHASE_MS,
+  },
 ];
 
 // Retransmissions back off, so a timeout can still expire seconds after the fault has ended.
@@ -47,7 +53,7 @@ async function printTable(openRoom, plan) {
     const rounds = [];
     while (rounds.length < plan.samples) {
       const rooms = await Promise.all(WITH_HEARTBEAT.map((each) => openRoom(each, SIZE)));
-      rounds.push(await sampleAll(rooms, { ...plan, fault }));
+      rounds.push(await sampleAll(rooms, { ...plan, fault, round: rounds.length }));
       await Promise.all(rooms.map((room) => room.close()));
     }
 
@@ -59,10 +65,12 @@ async function printTable(openRoom, plan) {
   }
 }
 
-function sampleAll(rooms, { fault, restMs, aftermathMs }) {
+function sampleAll(rooms, { fault, round, restMs, aftermathMs }) {
   return Promise.all(
     rooms.map(async (room, index) => {
-      await sleep(restMs + index * (fault.gapMs ?? 0) + 1000 * Math.random());
+      const turn = (index + round) % rooms.length;
+      await sleep(restMs + turn * (fault.gapMs ?? 0) + PHASE_MS * Math.random());
+
       return room.watchJobs(async () => {
         await fault.run(room);
         await sleep(aftermathMs);

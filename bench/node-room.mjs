@@ -73,6 +73,12 @@ async function measureActions(env, visit, plan) {
       await busy[0].act();
       times.push(performance.now() - startedAt);
     }
+
+    // Hocuspocus would silently ignore a hook that it does not know, and then save nothing.
+    const isCommitting = env.CONTENDER === 'committing-hocuspocus';
+    if (isCommitting && (await server.ask('commits')) < plan.actions) {
+      throw new Error('Hocuspocus acknowledged updates without committing them.');
+    }
     return [spread(times, 1), spread(rates)];
   } finally {
     await Promise.all(clients.map((client) => client.leave()));

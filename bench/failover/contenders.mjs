@@ -11,6 +11,10 @@ export const WITH_HEARTBEAT = [
   { label: 'Doyen', query: { contender: 'doyen' } },
   withHeartbeat(3),
   withHeartbeat(4),
+  {
+    label: 'The same, but 12 s if alone',
+    query: { contender: 'heartbeat', timeoutMs: 4000, aloneMs: 8000 },
+  },
 ];
 
 /** These wait until their library reports that a member has gone. */

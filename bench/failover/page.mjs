@@ -8,6 +8,8 @@ import { WebrtcProvider } from 'y-webrtc';
 import { Doc } from 'yjs';
 import { wallClock } from '../tabs/wall-clock.mjs';
 
+const HEARTBEAT_MS = 1000;
+
 const query = Object.fromEntries(new URLSearchParams(location.search));
 const clock = wallClock();
 let isJobRunning = false;
@@ -32,7 +34,7 @@ async function startDoyen() {
     await new Promise((resolve) => signal.addEventListener('abort', resolve));
     setJobRunning(false);
   });
-  return () => node.members.length;
+  return () => node.members.filter(({ status }) => status === 'alive').length;
 }
 
 function joinTrystero() {
@@ -43,10 +45,12 @@ function joinTrystero() {
 /**
  * Trystero with the heartbeat that its user would add. A member is present until it leaves, or has
  * been silent for the timeout. Each has its own timer, because polling would add to that wait.
+ * With `aloneMs`, a member that hears nobody waits that much longer, since it may be offline itself.
  */
 async function startHeartbeat() {
   const room = joinTrystero();
   const timers = new Map();
+  let heardAt = 0;
   const update = () => elect(selfId, [...timers.keys()]);
 
   function forget(id) {
@@ -55,15 +59,22 @@ async function startHeartbeat() {
     update();
   }
 
+  function expire(id) {
+    const isAlone = performance.now() - heardAt > 2 * HEARTBEAT_MS;
+    if (isAlone && query.aloneMs) timers.set(id, setTimeout(forget, Number(query.aloneMs), id));
+    else forget(id);
+  }
+
   function renew(id) {
+    heardAt = performance.now();
     clearTimeout(timers.get(id));
-    timers.set(id, setTimeout(forget, Number(query.timeoutMs), id));
+    timers.set(id, setTimeout(expire, Number(query.timeoutMs), id));
     update();
   }
 
   const heartbeat = room.makeAction('heartbeat');
   heartbeat.onMessage = (_, { peerId }) => renew(peerId);
-  setInterval(() => heartbeat.send(null), 1000);
+  setInterval(() => heartbeat.send(null), HEARTBEAT_MS);
   room.onPeerJoin = renew;
   room.onPeerLeave = forget;
   update();

@@ -6,6 +6,7 @@ import { COUNTER } from './counter.mjs';
 
 const { CONTENDER = 'doyen', DATABASE_URL, DIRECTORY, ORIGIN, PORT = 0 } = process.env;
 const port = Number(PORT);
+let commitCount = 0;
 
 async function openPool() {
   const { Pool } = await import('pg');
@@ -75,6 +76,7 @@ async function serveCommittingHocuspocus() {
       if (type === SYNC_REQUEST) return;
       const values = [documentName, payload];
       await pool.query('INSERT INTO updates (name, content) VALUES ($1, $2)', values);
+      commitCount += 1;
     },
   });
 }
@@ -128,6 +130,7 @@ const MEASUREMENTS = {
   memory,
   rss: () => process.memoryUsage.rss(),
   cpu,
+  commits: () => commitCount,
   'startup-cpu': () => startupCpuMs,
 };
 

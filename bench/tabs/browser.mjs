@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import puppeteer from 'puppeteer-core';
 import { chromiumOptions } from '../../test-support/browsers/chromium-options.mjs';
 import { chromium } from '../../test-support/browsers/programs.mjs';
@@ -13,6 +14,7 @@ const UNWANTED = [
 
 /** Allows for a loaded machine. */
 const LIMIT_MS = 30_000;
+const ANSWER_MS = 1000;
 
 /** Launches a browser with a fresh on-disk profile and one window. Takes Puppeteer's options. */
 export async function launchBrowser(overrides = {}) {
@@ -87,6 +89,12 @@ class Tab {
 
   evaluate(work, ...args) {
     return this.#page.evaluate(work, ...args);
+  }
+
+  /** Whether the page still runs. A hung one never answers, and a closed one rejects. */
+  isAnswering() {
+    const ask = async () => this.evaluate(() => true);
+    return Promise.race([ask().catch(() => false), sleep(ANSWER_MS, false)]);
   }
 
   /** The CPU time that the tab's main thread spends on tasks while `work` runs. */

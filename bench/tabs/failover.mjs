@@ -19,7 +19,11 @@ const SCENARIOS = {
 
   'process killed': async (leader) => ({ act: await leader.killing(), isEnd: true }),
 
-  'page hangs': async (leader) => ({ act: () => leader.hang(2 * LIMIT_MS) }),
+  'page hangs': async (leader) => {
+    // Otherwise, every hang would begin at the same point between two heartbeats.
+    await setTimeout(1000 * Math.random());
+    return { act: () => leader.hang(2 * LIMIT_MS) };
+  },
 
   frozen: async (leader, { others }) => {
     await others[0].show();
@@ -95,7 +99,11 @@ export async function replaceLeader({ browser, site, scenario, contender, isSmok
   while (successionAt() === null && cluster.clock() - from < LIMIT_MS) await setTimeout(5);
   await acted;
   const tookMs = (successionAt() ?? Number.POSITIVE_INFINITY) - from;
-  if (!undo) return { tookMs };
+  if (!undo) {
+    if (await leader.isAnswering()) throw new Error(`"${scenario}" did not stop the leader.`);
+    return { tookMs };
+  }
+
   await undo();
   await setTimeout(AFTERMATH_MS);
   await cluster.catchUp(leader);
