@@ -2,6 +2,7 @@
 // passes, because a failover, a new page or a server that recovers could hide a tab that is stuck.
 import { expect } from 'vitest';
 import { ALL_FAULTS, disturb, remount, TAB_FAULTS } from './faults.ts';
+import type { Connection } from './server.ts';
 import type { World } from './world.ts';
 
 /** Long enough for a repair that waits for 25 s of silence, and for 25 s after another repair. */
@@ -234,8 +235,19 @@ async function expectRequests(world: World, max: number, act: () => Promise<void
   const start = world.requests.length;
   await act();
 
-  const requests = world.requests.slice(start);
+  const requests = world.requests
+    .slice(start)
+    .filter((request, index, all) => !isReopenedFromCursor(request, all[index + 1]));
   const list = requests.map(({ kind, startedAt, status }) => `${kind} at ${startedAt}: ${status}`);
   const message = `too many requests (${list.join(', ')}) ${world.sim.where()}`;
   expect(requests.length, message).toBeLessThanOrEqual(max);
+}
+
+/**
+ * A leader that has no cursor connects without one, and starts over when the first one arrives
+ * (H21f). Those two requests are one attempt.
+ */
+function isReopenedFromCursor(request: Connection, next: Connection | undefined): boolean {
+  if (request.kind !== 'main' || request.after !== undefined) return false;
+  return request.status === 'opening' && next?.kind === 'main' && next.after !== undefined;
 }
