@@ -300,3 +300,31 @@ it('Q5: voters throttled to out-of-phase 1 s timers rarely split the vote', asyn
   }
   expect(splitCount).toBeLessThanOrEqual(1);
 });
+
+it('E13b: a voter that withdraws in the middle of its campaign does not win it', async () => {
+  let winCount = 0;
+  for (let delayMs = 0; delayMs < 500; delayMs += 10) {
+    const sim = await led({ vote: { voters: ['a', 'b', 'c'] } });
+    const { leadership } = sim.node('b');
+
+    void sim.node('a').leadership.resign();
+    await sim.run(delayMs);
+    if (leadership.isSelf) {
+      winCount += 1;
+      continue;
+    }
+
+    let hasRun = false;
+    leadership.setCandidacy(false);
+    const work = () => {
+      hasRun = true;
+    };
+    leadership.lead(work).catch(() => undefined);
+    await sim.runUntil(() => isLed(sim) && leaderOf(sim) !== 'b', { withinMs: 10_000 });
+    expect(hasRun, `withdrawn after ${delayMs} ms`).toBe(false);
+  }
+
+  // The delays cover the whole campaign only if the later ones find it won.
+  expect(winCount).toBeGreaterThan(0);
+  expect(winCount).toBeLessThan(50);
+});
