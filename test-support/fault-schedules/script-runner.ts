@@ -47,6 +47,8 @@ export class ScriptRunner {
   readonly #terms = new Map<string, Term>();
   readonly #jobs = new JobLog();
   readonly #slowPhase: SlowPhase;
+  /** Whether a store was wiped before any running node could vote. */
+  #wasWipedEarly = false;
 
   /** @throws TypeError if the line is not a `start` command. */
   constructor(line: string, options: Pick<SimulateOptions, 'trace' | 'replay'> = {}) {
@@ -87,7 +89,11 @@ export class ScriptRunner {
         if (values.get('fence') === 'on') startFencedWork(node, sim, this.#terms, this.#jobs);
       },
     });
-    this.#slowPhase = new SlowPhase(this.sim, this.#jobs, voters.length > 0);
+    this.#slowPhase = new SlowPhase(
+      this.sim,
+      this.#jobs,
+      voters.length > 0 ? { preVote, progress: this.#progress } : null,
+    );
   }
 
   async execute(line: string): Promise<void> {
@@ -108,6 +114,7 @@ export class ScriptRunner {
   async #perform(line: string): Promise<void> {
     const [verb, id = '', on, voter = ''] = line.trim().split(/\s+/);
     if (verb === 'voters' && on === 'remove') this.#removedVoters.add(voter);
+    if (verb === 'restart' && on === 'amnesia') this.#wasWipedEarly ||= isBootstrapping(this.sim);
     const isDone = verb === 'candidacy' && this.sim.awake.includes(id);
     if (verb === 'write') this.#write(id);
     else await perform(this.sim, line);
@@ -165,6 +172,7 @@ export class ScriptRunner {
     await this.execute('calm');
     await sim.run(LEAVE_MS);
     await this.#reviveVoters();
+    await this.#restartStuckBootstrap(withinMs);
     await this.#ensureCandidate();
     const isAgreed = () => agrees(sim) && isFullyConnected(sim);
     await sim.runUntil(isAgreed, { withinMs });
@@ -182,6 +190,20 @@ export class ScriptRunner {
     await sim.run(CALM_MS);
     const isCalm = () => counts === changeCounts(sim);
     await sim.runUntil(() => isCalm() && agrees(sim), { withinMs: 0 });
+  }
+
+  /**
+   * Bootstrap never completes if a voter loses its store halfway through it (Q0d). The cluster must
+   * then name the cause (Q15), and work once it has been started again as that fault advises.
+   */
+  async #restartStuckBootstrap(withinMs: number): Promise<void> {
+    const { sim } = this;
+    if (!this.#wasWipedEarly || !isBootstrapping(sim)) return;
+    await sim.run(withinMs);
+    if (!isBootstrapping(sim)) return;
+
+    if (!WIPED.test(sim.trace())) this.#fail('Q15: no fault names the empty store');
+    for (const id of sim.running) await this.execute(`restart ${id} amnesia`);
   }
 
   #fail(violation: string | null): void {
@@ -231,6 +253,12 @@ export class ScriptRunner {
       ? `E7: ${leader.id} leads in epoch ${epoch}, but ${better.id} ranks above it`
       : null;
   }
+}
+
+/** Whether no running node has become a voter or seen a leader. */
+function isBootstrapping(sim: Simulation): boolean {
+  const nodes = sim.running.map((id) => sim.node(id));
+  return nodes.every(({ voters, leadership }) => voters.role !== 'voter' && leadership.epoch === 0);
 }
 
 function browserOf(values: ReadonlyMap<string, string>): 'chromium' | 'webkit' {
@@ -288,6 +316,7 @@ function startOf(word: string): { readonly id: string } & SimNodeOptions {
   return mark === '@' ? { id, startedAt: Number(value) } : { id, clock: { jumpMs: Number(value) } };
 }
 
+const WIPED = /a new cluster needs .* Restarted with an empty store/;
 /** Long enough for a pending `leave()` to finish. */
 const LEAVE_MS = 1_500;
 /** The 20 s suspicion window, plus time to reconnect. */

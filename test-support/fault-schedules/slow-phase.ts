@@ -4,7 +4,14 @@ import {
 } from '../../packages/core/src/testing/simulator/simulate.ts';
 import { leaderOf, others } from '../simulated-cluster.ts';
 import { block, type JobLog, keepBlocking } from '../slow-members.ts';
+import type { Progress } from './progress.ts';
 import { perform } from './script.ts';
+
+/** The options of a cluster that uses `quorum()`. */
+interface Voting {
+  readonly preVote: boolean;
+  readonly progress: Progress | undefined;
+}
 
 /**
  * The part of a script in which members stay slow while their leader ends. Other faults are judged
@@ -18,17 +25,19 @@ import { perform } from './script.ts';
 export class SlowPhase {
   readonly #sim: Simulation;
   readonly #jobs: JobLog;
-  readonly #isVoting: boolean;
+  readonly #voting: Voting | null;
   /** The length of each blocking member's blocks, by id. */
   readonly #blocksMs = new Map<string, number>();
+  /** The members that are slow in any way. */
+  readonly #slowIds = new Set<string>();
   #hasSlowCounter = false;
   /** Each ends one kind of slowness. */
   readonly #cures: (() => void)[] = [];
 
-  constructor(sim: Simulation, jobs: JobLog, isVoting: boolean) {
+  constructor(sim: Simulation, jobs: JobLog, voting: Voting | null) {
     this.#sim = sim;
     this.#jobs = jobs;
-    this.#isVoting = isVoting;
+    this.#voting = voting;
   }
 
   /** @throws TypeError if the kind is unknown. */
@@ -44,6 +53,7 @@ export class SlowPhase {
       const steady = followers.filter((id) => !this.#blocksMs.has(id));
       const busy = ids.filter((id) => steady.includes(id)).slice(0, steady.length - 1);
       for (const id of busy) this.#blocksMs.set(id, read('blockMs'));
+      for (const id of busy) this.#slowIds.add(id);
       this.#cures.push(
         keepBlocking(sim, busy, { blockMs: read('blockMs'), breakMs: read('breakMs') }),
       );
@@ -51,6 +61,7 @@ export class SlowPhase {
       for (const id of ids) this.#slowStore(id, read('ms'));
     } else if (kind === 'lag' || kind === 'loss') {
       for (const id of ids) {
+        this.#slowIds.add(id);
         sim.net.impair(id, { lagMs: read('ms'), lossRate: read('rate') });
         this.#cures.push(() => sim.net.impair(id));
       }
@@ -73,6 +84,7 @@ export class SlowPhase {
 
     for (const cure of this.#cures.splice(0)) cure();
     this.#blocksMs.clear();
+    this.#slowIds.clear();
     this.#hasSlowCounter = false;
   }
 
@@ -84,6 +96,7 @@ export class SlowPhase {
       this.#cures.push(() => sim.browser.failCounter(null));
       return;
     }
+    this.#slowIds.add(id);
     sim.store(id).delay(ms);
     this.#cures.push(() => sim.store(id).delay(0));
   }
@@ -114,8 +127,13 @@ export class SlowPhase {
     const jobs = this.#jobs;
     const runners = () => jobs.runners(sim).filter((id) => id !== leader);
     const hasResumed = () => runners().length > 0;
-    await sim.runUntil(hasResumed, { withinMs: this.#resumeMs });
-    if (!this.#canStaySteady(leader)) return;
+    const canStaySteady = this.#canStaySteady(leader);
+    // Such blocks are beyond the guarantees' limits (J4), but a steady voter still gets elected.
+    if (!canStaySteady && !this.#canSteadyVoterWin(leader)) return;
+
+    const withinMs = this.#resumeMs(leader);
+    await sim.runUntil(hasResumed, { withinMs });
+    if (!canStaySteady) return;
 
     // The job can still move to a slow member that outranks its holder, or restart when a slow
     // quorum removes a voter. Each member that blocks can also win it, and lose it again. Those
@@ -126,15 +144,19 @@ export class SlowPhase {
       startCount = jobs.starts.length;
       if (startCount > maxStarts) this.#fail(`the job keeps moving: ${jobs.starts}`);
       await sim.run(STEADY_MS);
-      await sim.runUntil(hasResumed, { withinMs: this.#resumeMs });
+      await sim.runUntil(hasResumed, { withinMs });
     }
 
     if (runners().length !== 1) this.#fail(`${runners().length} members run the job`);
     if (jobs.overlaps.length > 0) this.#fail(`${jobs.overlaps}`);
   }
 
-  /** Each tab that tries to replace a hung leader adds writes to the browser's one slow disk. */
-  get #resumeMs(): number {
+  #resumeMs(leader: string): number {
+    const prompt = this.#electors(leader).filter((id) => !this.#slowIds.has(id));
+    const needsSlowVoter = prompt.length < this.#neededCount(leader);
+    if (needsSlowVoter && this.#voting?.preVote === false) return WITHOUT_PRE_VOTE_MS;
+
+    // Each tab that tries to replace a hung leader adds writes to the browser's one slow disk.
     return RESUME_MS + (this.#hasSlowCounter ? TAKEOVER_WRITES_MS * this.#sim.running.length : 0);
   }
 
@@ -142,16 +164,26 @@ export class SlowPhase {
   #canStaySteady(leader: string): boolean {
     const isPrompt = (id: string) => (this.#blocksMs.get(id) ?? 0) <= MAX_VOTER_BLOCK_MS;
     const prompt = this.#electors(leader).filter(isPrompt);
-    return !this.#isVoting || prompt.length >= this.#neededCount(leader);
+    return !this.#voting || prompt.length >= this.#neededCount(leader);
+  }
+
+  /** Whether a voter that does not block has evidence as recent as that of a majority (Q3a). */
+  #canSteadyVoterWin(leader: string): boolean {
+    const electors = this.#electors(leader);
+    const positionOf = (id: string) => this.#voting?.progress?.positionOf(id) ?? 0;
+    const canWin = (candidate: string) =>
+      electors.filter((id) => positionOf(id) <= positionOf(candidate)).length >=
+      this.#neededCount(leader);
+    return electors.some((id) => !this.#blocksMs.has(id) && canWin(id));
   }
 
   #electors(leader: string): string[] {
     const rest = others(this.#sim, leader);
-    return this.#isVoting ? this.#voters(leader).filter((id) => rest.includes(id)) : rest;
+    return this.#voting ? this.#voters(leader).filter((id) => rest.includes(id)) : rest;
   }
 
   #neededCount(leader: string): number {
-    return this.#isVoting ? Math.floor(this.#voters(leader).length / 2) + 1 : 1;
+    return this.#voting ? Math.floor(this.#voters(leader).length / 2) + 1 : 1;
   }
 
   #voters(leader: string): string[] {
@@ -171,6 +203,8 @@ const HINTS = new Map([
 
 /** The suspicion window that a slow witness can cost, with time to elect and a block to spare. */
 const RESUME_MS = 35_000;
+/** The guarantees' time for an election among slow voters that can keep splitting the vote (J4). */
+const WITHOUT_PRE_VOTE_MS = 60_000;
 const TAKEOVER_WRITES_MS = 10_000;
 /** Outlasts the old leader's eviction, and its removal from the voters. */
 const STEADY_MS = 35_000;

@@ -62,6 +62,17 @@ it.each([
   ).toBeNull();
 });
 
+it('Q0d, Q15: a store that is lost during bootstrap is named, and a new cluster works', async () => {
+  const script = [
+    'start seed=26655771 latency=5-30 jitter=on quorum=n1,n2,n3 n1 n2 n3',
+    // n2 has stored the first configuration, which has yet to reach n3.
+    ...['run 119', 'restart n2 amnesia', 'settle'],
+  ];
+  const { error, trace } = await runSchedule({ seed: 1, nodes: 3, forMs: 0, script });
+  expect(error).toBeNull();
+  expect(trace).toContain('Restarted with an empty store: n2');
+});
+
 /** Runs a script on five nodes and checks that they converge. */
 async function play(seed: number, script: readonly string[]): Promise<void> {
   const sim = simulate({ seed, nodes: 5 });
