@@ -8,6 +8,10 @@ import type { World } from './world.ts';
 
 export const LATEST_VERSION = 3;
 
+/** A pending call is saved after `SAVE_MS` (R38), and must be in the copy after `WATCH_MS`. */
+const SAVE_MS = 300;
+const WATCH_MS = 1000;
+
 /** Makes random calls on one node instance, and reports what it sees to the checker. */
 export class Application {
   readonly node: SimNode;
@@ -131,9 +135,12 @@ export class Application {
   }
 
   /** Counts only the time in which the page runs, and its disk is not stalled. */
-  #watchWaiting(id: string, state: object, remainingMs = 1000): void {
+  #watchWaiting(id: string, state: object, remainingMs = WATCH_MS): void {
     const world = this.#world;
     if (state !== this.state || !this.observer.pending.has(id)) return;
+    // Unless the application reads it, a preview first runs when the call is saved. Code that has
+    // become outdated by then previews nothing (R14), so it has shown nothing to keep (R38).
+    if (this.state.isOutdated && remainingMs >= WATCH_MS - SAVE_MS) return;
     if (remainingMs <= 0) return void this.observer.shown.add(id);
     const passedMs = world.slowPages.has(this.node.instance) ? 0 : 100;
     world.later(this.node, 100, () => this.#watchWaiting(id, state, remainingMs - passedMs));
