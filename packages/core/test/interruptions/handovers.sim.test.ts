@@ -48,6 +48,14 @@ interface Interruption {
   readonly exit: { readonly id: string; readonly how: string } | null;
 }
 
+/** A job that started while another was running on a healthy member. */
+interface Overlap {
+  /** The age of the other job by then. */
+  readonly ageMs: number;
+  /** Whether the new job was aborted at the moment at which it started. */
+  isWithdrawn: boolean;
+}
+
 describe.each(Object.entries(SETUPS))('among %s', { timeout: 300_000 }, (_, setup) => {
   it.each(Object.entries(HANDOVERS))(
     'J3g, Q10d: an interrupted %s starts no job beside a healthy one, and ends with one job',
@@ -63,7 +71,7 @@ describe.each(Object.entries(SETUPS))('among %s', { timeout: 300_000 }, (_, setu
           for (let taken = 0; taken < step; taken += 1) await takeStep(cluster.sim);
 
           await cluster.interrupt(interruption);
-          await cluster.expectOneJob(toleratedMs(setup, interruption));
+          await cluster.expectOneJob((overlap) => isTolerated(overlap, setup, interruption));
         }
       }
     },
@@ -81,13 +89,18 @@ function* interruptions(): Generator<Interruption> {
 }
 
 /**
- * How soon after one job another may start beside it. If a member exits during a handover, two
- * others can each take over before they hear of each other (J3g). A busy device hears that much
- * later, whereas a tab reads its queued messages before it takes the lock.
+ * If a member exits during a handover, two others can each take over before they hear of each other
+ * (J3g). A busy device hears that much later. So does a busy tab that was granted the lock before it
+ * was stolen, but the news of that is the next thing that it reads.
  */
-function toleratedMs({ engine }: Setup, { hang, exit }: Interruption): number {
-  if (!exit) return 0;
-  return engine !== 'tabs' && hang?.ms === BUSY_MS ? ROUND_TRIP_MS + BUSY_MS : ROUND_TRIP_MS;
+function isTolerated(
+  { ageMs, isWithdrawn }: Overlap,
+  { engine }: Setup,
+  { hang, exit }: Interruption,
+): boolean {
+  if (!exit) return false;
+  const hearsLate = hang?.ms === BUSY_MS && (engine !== 'tabs' || isWithdrawn);
+  return ageMs < ROUND_TRIP_MS + (hearsLate ? BUSY_MS : 0);
 }
 
 async function countSteps(setup: Setup, handOver: Act): Promise<number> {
@@ -116,8 +129,7 @@ class Cluster {
   readonly #working = new Set<string>();
   /** When the job started, for those of them that have not hung since. */
   readonly #startedAt = new Map<string, number>();
-  /** For each job that was running on a healthy member when another started, its age by then. */
-  readonly #overlapAgesMs: number[] = [];
+  readonly #overlaps: Overlap[] = [];
 
   static async start(setup: Setup): Promise<Cluster> {
     const cluster = new Cluster(setup);
@@ -144,13 +156,13 @@ class Cluster {
     if (hang && sim.running.includes(hang.id)) sim.resume(hang.id);
   }
 
-  async expectOneJob(toleratedMs: number): Promise<void> {
+  async expectOneJob(isTolerated: (overlap: Overlap) => boolean): Promise<void> {
     const { sim } = this;
     // This is long enough for a member that has resumed to act on its queued messages.
     await sim.run(2000);
     await sim.runUntil(() => isLed(sim) && this.#workers.length === 1, { withinMs: 30_000 });
 
-    const overlaps = this.#overlapAgesMs.filter((ageMs) => ageMs >= toleratedMs);
+    const overlaps = this.#overlaps.filter((overlap) => !isTolerated(overlap));
     const violations = IDS.flatMap((id) => eventsOf(sim, id, 'violation'));
     expect({ overlaps, violations }, sim.where()).toEqual({ overlaps: [], violations: [] });
   }
@@ -163,15 +175,18 @@ class Cluster {
   #add(id: string): void {
     const { sim } = this;
     void sim.add(id).leadership.lead(async ({ sleep }) => {
-      for (const [worker, startedAt] of this.#startedAt) {
-        if (sim.awake.includes(worker)) this.#overlapAgesMs.push(sim.now - startedAt);
-      }
+      const { now } = sim;
+      const overlaps = [...this.#startedAt]
+        .filter(([worker]) => sim.awake.includes(worker))
+        .map(([, startedAt]) => ({ ageMs: now - startedAt, isWithdrawn: false }));
+      this.#overlaps.push(...overlaps);
 
       this.#working.add(id);
       this.#startedAt.set(id, sim.now);
       try {
         await sleep(Infinity);
       } finally {
+        for (const overlap of overlaps) overlap.isWithdrawn = sim.now === now;
         // A job that stopped instantly would hide a takeover that did not wait for it.
         await sim.sleep(LAST_STEP_MS, { node: id });
         this.#working.delete(id);
