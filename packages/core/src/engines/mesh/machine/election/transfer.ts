@@ -39,7 +39,10 @@ export class Transfer {
     if (isDue(view, this.#until)) {
       this.end(false);
     } else if (isDue(view, this.#sendAt)) {
-      this.#sendAt = view.now + OFFER_MS;
+      // The target can accept an offer for `OFFER_MS`. If the last one lasted until the deadline,
+      // the acceptance could arrive after this leader had started its job again (Q10d).
+      const lastAt = this.#until - 2 * OFFER_MS;
+      this.#sendAt = view.now < lastAt ? Math.min(view.now + OFFER_MS, lastAt) : this.#until;
       post(view, this.to, { type: 'transfer', epoch: epochOf(view) });
       wake(view, this.#sendAt);
     }
