@@ -226,8 +226,13 @@ export class ScriptRunner {
   /** Makes one of `ids` a candidate when none is. */
   async #ensureCandidate(ids = this.sim.running): Promise<void> {
     const running = ids.map((id) => this.sim.node(id));
+    // A voter that was removed while it was down has yet to learn that.
+    const configs = running.flatMap(({ voters }) => voters.config ?? []);
+    const isListed = (id: string) =>
+      configs.every(({ voters }) => voters.some((voter) => voter.id === id));
     const nodes = running.filter(
-      (node) => this.#initialVoters.length === 0 || node.voters.role === 'voter',
+      ({ id, voters }) =>
+        this.#initialVoters.length === 0 || (voters.role === 'voter' && isListed(id)),
     );
     if (nodes.some(({ instance }) => !this.#nonCandidates.has(instance))) return;
     // Voters are observers until they have retried a failed store, so there may be none to choose
