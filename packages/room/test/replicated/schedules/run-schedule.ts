@@ -89,6 +89,18 @@ function findVoter(world: World) {
   return world.on(world.sim.running.find(isVoter) ?? 'n1');
 }
 
+/**
+ * Whether a page still suspects another tab of its device. A tab that was cut off may have saved
+ * more calls since, and is known to have stopped only once it is evicted (R21).
+ */
+function awaitsSibling(world: World): boolean {
+  return world.running.some(({ node, observer }) =>
+    node.members.some(
+      ({ id, status }) => status === 'suspect' && world.on(id).observer.device === observer.device,
+    ),
+  );
+}
+
 /** The members must converge without further calls, and then accept one call each. */
 async function checkOutcome(world: World): Promise<void> {
   const { history } = world;
@@ -106,6 +118,9 @@ async function checkOutcome(world: World): Promise<void> {
   await world.eventually('no-leader', 'the election did not recover', () =>
     world.running.every(({ node }) => node.leadership.current?.id === (world.leader ?? '')),
   );
+  if (world.has('forking')) {
+    await world.eventually('stuck', 'a closed tab was not evicted', () => !awaitsSibling(world));
+  }
   await world.eventually('stuck', 'the members did not converge', hasConverged);
   for (const member of members) {
     const detail = `the last call of ${member.observer.name} failed`;
