@@ -11,6 +11,7 @@ const IDS = ['n1', 'n2', 'n3'];
 const ROUND_TRIP_MS = 80;
 /** Nobody notices a hang this short, not even the member itself. */
 const BUSY_MS = 600;
+const FROZEN_MS = BUSY_MS / 3;
 /** Outlasts both a failover and the timeout of a transfer. */
 const HUNG_MS = 8000;
 /** How long the job takes to stop. */
@@ -38,7 +39,7 @@ const EXITS: Record<string, Act> = {
   // This member returns before a busy one does, and can be elected again.
   'freezes briefly': async (sim, id) => {
     sim.freeze(id);
-    await sim.sleep(BUSY_MS / 3);
+    await sim.sleep(FROZEN_MS);
     if (sim.running.includes(id)) sim.thaw(id);
   },
 };
@@ -90,8 +91,8 @@ function* interruptions(): Generator<Interruption> {
 
 /**
  * If a member exits during a handover, two others can each take over before they hear of each other
- * (J3g). A busy device hears that much later. So does a busy tab that was granted the lock before it
- * was stolen, but the news of that is the next thing that it reads.
+ * (J3g). A busy or frozen device hears that much later. So does a busy tab that was granted the lock
+ * before it was stolen, but the news of that is the next thing that it reads.
  */
 function isTolerated(
   { ageMs, isWithdrawn }: Overlap,
@@ -99,8 +100,10 @@ function isTolerated(
   { hang, exit }: Interruption,
 ): boolean {
   if (!exit) return false;
-  const hearsLate = hang?.ms === BUSY_MS && (engine !== 'tabs' || isWithdrawn);
-  return ageMs < ROUND_TRIP_MS + (hearsLate ? BUSY_MS : 0);
+
+  const isDevice = engine !== 'tabs';
+  if (hang?.ms === BUSY_MS && (isDevice || isWithdrawn)) return ageMs < ROUND_TRIP_MS + BUSY_MS;
+  return ageMs < ROUND_TRIP_MS + (isDevice && exit.how === 'freezes briefly' ? FROZEN_MS : 0);
 }
 
 async function countSteps(setup: Setup, handOver: Act): Promise<number> {
