@@ -37,10 +37,23 @@ export async function runFactory(
   if (behavior === 'slow') await member.sleep(100, name === 'flaky' ? 12_000 : 1500);
   if (behavior === 'hanging') await new Promise(() => undefined);
   if (behavior === 'failing') {
-    if (!term.signal.aborted) member.expectedFaults.add('service-failed');
-    throw Object.assign(new Error('The factory failed'), { code: 'factory-error' });
+    const error = Object.assign(new Error('The factory failed'), { code: 'factory-error' });
+    if (!term.signal.aborted) expectFault(member, term, error);
+    throw error;
   }
   return createMethods(member, term);
+}
+
+/** A handover can close the service before the rejection is handled, which makes it moot (L5). */
+function expectFault({ expectedFaults, world }: Member, { signal }: Term, error: Error): void {
+  if (expectedFaults.has('service-failed')) return;
+  expectedFaults.add('service-failed');
+
+  const thrownAt = world.sim.now;
+  signal.addEventListener('abort', () => {
+    const isMoot = signal.reason !== error && world.sim.now === thrownAt;
+    if (isMoot) expectedFaults.delete('service-failed');
+  });
 }
 
 /** Like a socket, it reports both a refused and a dropped connection with `fail()`. */
