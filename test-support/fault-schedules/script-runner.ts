@@ -226,14 +226,7 @@ export class ScriptRunner {
   /** Makes one of `ids` a candidate when none is. */
   async #ensureCandidate(ids = this.sim.running): Promise<void> {
     const running = ids.map((id) => this.sim.node(id));
-    // A voter that was removed while it was down has yet to learn that.
-    const configs = running.flatMap(({ voters }) => voters.config ?? []);
-    const isListed = (id: string) =>
-      configs.every(({ voters }) => voters.some((voter) => voter.id === id));
-    const nodes = running.filter(
-      ({ id, voters }) =>
-        this.#initialVoters.length === 0 || (voters.role === 'voter' && isListed(id)),
-    );
+    const nodes = this.#initialVoters.length === 0 ? running : currentVoters(running);
     if (nodes.some(({ instance }) => !this.#nonCandidates.has(instance))) return;
     // Voters are observers until they have retried a failed store, so there may be none to choose
     // from yet.
@@ -258,6 +251,14 @@ export class ScriptRunner {
       ? `E7: ${leader.id} leads in epoch ${epoch}, but ${better.id} ranks above it`
       : null;
   }
+}
+
+/** Leaves out a voter that was removed while it was down, and has yet to learn that. */
+function currentVoters(nodes: readonly SimNode[]): SimNode[] {
+  const configs = nodes.flatMap(({ voters }) => voters.config ?? []);
+  const isListed = (id: string) =>
+    configs.every(({ voters }) => voters.some((voter) => voter.id === id));
+  return nodes.filter(({ id, voters }) => voters.role === 'voter' && isListed(id));
 }
 
 /** Whether no running node has become a voter or seen a leader. */
