@@ -45,7 +45,7 @@ function joinTrystero() {
 /**
  * Trystero with the heartbeat that its user would add. A member is present until it leaves, or has
  * been silent for the timeout. Each has its own timer, because polling would add to that wait.
- * With `aloneMs`, a member that hears nobody waits that much longer, since it may be offline itself.
+ * With `aloneMs`, a member that hears nobody waits that much longer, as it may be offline itself.
  */
 async function startHeartbeat() {
   const room = joinTrystero();
@@ -129,7 +129,7 @@ function hang() {
   request.send();
 }
 
-/** Uses a message, because a hidden tab would delay a timer, and so the fault, by up to a second. */
+/** Uses a message, because a hidden tab would delay a timer by up to a second. */
 globalThis.hangSoon = () => {
   const { port1, port2 } = new MessageChannel();
   port1.onmessage = hang;

@@ -8,7 +8,7 @@ const POLL_MS = 20;
 /** How long after a failover the survivors' jobs are counted. */
 const AFTERMATH_MS = 2000;
 
-/** One sample of one contender. A member is one of its devices, with the `tab` that is open there. */
+/** One sample of one contender. A member is one of its devices, with its open `tab`. */
 export class Room {
   label;
   #log = new LeaderLog();

@@ -31,8 +31,8 @@ export class Lineage {
   follow({ instance, leadership }: SimNode): void {
     let lastEpoch = 0;
     leadership.addEventListener('change', ({ leader, epoch, previous, reason }) => {
-      // A node without a leader can lose a merge to a side whose leader has gone too (E18). No event
-      // reports that, since nobody leads before or after, so only the skipped epochs show it.
+      // A node without a leader can lose a merge to a side whose leader has gone too (E18). No
+      // event reports that, since nobody leads before or after, so only the skipped epochs show it.
       if (!previous && lastEpoch > 0 && epoch > lastEpoch + 1) this.#yielded.add(instance);
       lastEpoch = epoch;
 

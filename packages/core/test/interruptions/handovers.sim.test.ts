@@ -91,8 +91,8 @@ function* interruptions(): Generator<Interruption> {
 
 /**
  * If a member exits during a handover, two others can each take over before they hear of each other
- * (J3g). A busy or frozen device hears that much later. So does a busy tab that was granted the lock
- * before it was stolen, but the news of that is the next thing that it reads.
+ * (J3g). A busy or frozen device hears that much later. So does a busy tab that was granted the
+ * lock before it was stolen, but the news of that is the next thing that it reads.
  */
 function isTolerated(
   { ageMs, isWithdrawn }: Overlap,
