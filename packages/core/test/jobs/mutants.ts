@@ -48,8 +48,8 @@ export const MUTANTS: readonly Mutant[] = [
         fire,
         ms,
       ) {
-        // The deadline for opening fences is the only alarm that `within()` sets.
-        return String(fire).includes('TIMED_OUT') ? () => undefined : alarm.call(this, fire, ms);
+        const isFenceDeadline = new Error().stack?.includes('#openFences');
+        return isFenceDeadline ? () => undefined : alarm.call(this, fire, ms);
       });
     },
   },
