@@ -44,16 +44,26 @@ export const contenders = {
 
   /**
    * A Web Lock with the heartbeat that its user would add. The next tab in line pings the leader,
-   * which needs no timer to answer, and steals the lock after 3 s without an answer.
+   * which needs no timer to answer, and steals the lock after 3 s without an answer. The leader
+   * releases the lock before its page is frozen or cached.
    */
   'locks-heartbeat'(name, { led, lost }) {
     const channel = new globalThis.BroadcastChannel(name);
     let isLeader = false;
+    let release;
     let silentSeconds = 0;
     channel.onmessage = ({ data }) => {
       if (data === 'pong') silentSeconds = 0;
       else if (isLeader) channel.postMessage('pong');
     };
+
+    document.addEventListener('freeze', () => {
+      if (!isLeader) return;
+      isLeader = false;
+      lost();
+      release();
+      document.addEventListener('resume', queue, { once: true });
+    });
 
     function watchLeader(onLeading) {
       const waiting = new AbortController();
@@ -62,7 +72,9 @@ export const contenders = {
         isLeader = true;
         led();
         onLeading();
-        return new Promise(() => undefined);
+        return new Promise((resolve) => {
+          release = resolve;
+        });
       };
       const onLoss = () => {
         if (!isLeader) return;
