@@ -79,7 +79,7 @@ async function measureActions(env, visit, plan) {
     if (isCommitting && (await server.ask('commits')) < plan.actions) {
       throw new Error('Hocuspocus acknowledged updates without committing them.');
     }
-    return [spread(times, 1), spread(rates)];
+    return [spread(times, 2), spread(rates)];
   } finally {
     await Promise.all(clients.map((client) => client.leave()));
     await server.end();
