@@ -16,6 +16,7 @@ export class Cluster {
   #tabs = [];
   #entered = new Set();
   #enteredAt = 0;
+  #frozen = new Set();
   #restored = new Set();
 
   /** Uses a fresh cluster name, so no state carries over between runs. */
@@ -61,6 +62,11 @@ export class Cluster {
     for (const [what, at] of reports) this.#report(tab, what, at);
   }
 
+  /** Whether the tab's page has had a `freeze` event. */
+  wasFrozen(tab) {
+    return this.#frozen.has(tab);
+  }
+
   /** Whether the tab was restored from the back/forward cache. */
   isRestored(tab) {
     return this.#restored.has(tab);
@@ -75,6 +81,7 @@ export class Cluster {
     if (what === 'leads') this.log.leads(tab, at);
     else if (what === 'loses') this.log.loses(tab, at);
     else if (what === 'entered') this.#enter(tab, at);
+    else if (what === 'frozen') this.#frozen.add(tab);
     else if (what === 'restored') this.#restored.add(tab);
   };
 }

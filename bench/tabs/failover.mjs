@@ -11,7 +11,10 @@ const LIMIT_MS = 20_000;
 /** How long to watch for two leaders after the old one returns. */
 const AFTERMATH_MS = 3000;
 
-/** Leader faults. Each returns `act` to inject the fault and, if it is reversible, `undo`. */
+/**
+ * Leader faults. Each returns `act` to inject the fault. A reversible one also returns `undo`, and
+ * `hasTakenEffect` to call after that.
+ */
 const SCENARIOS = {
   'tab closed': async (leader) => ({ act: () => leader.close(), isEnd: true }),
 
@@ -25,17 +28,20 @@ const SCENARIOS = {
     return { act: () => leader.hang(2 * LIMIT_MS) };
   },
 
-  frozen: async (leader, { others }) => {
-    await others[0].show();
+  frozen: async (leader, { cluster }) => {
+    await cluster.others(leader)[0].show();
     await leader.untilHidden();
     const { freeze, thaw } = await leader.freezing();
-    return { act: freeze, undo: thaw };
+    return { act: freeze, undo: thaw, hasTakenEffect: () => cluster.wasFrozen(leader) };
   },
 
-  'back/forward cache': async (leader, { site }) => {
-    const act = () => leader.leaveFor(site.url('elsewhere'));
-    return { act, undo: () => leader.goBack() };
-  },
+  'back/forward cache': async (leader, { cluster, contender, site }) => ({
+    act: () => leader.leaveFor(site.url('elsewhere')),
+    undo: () => leader.goBack(),
+    // A library can keep its page out of the cache, or have it evicted, which the second table
+    // reports. A bare lock does neither, so it shows whether the cache works at all.
+    hasTakenEffect: () => contender !== 'locks' || cluster.isRestored(leader),
+  }),
 };
 
 /** Prints failover times and returns them by scenario and contender. */
@@ -90,8 +96,8 @@ export async function replaceLeader({ browser, site, scenario, contender, isSmok
   await cluster.open(tabCount(isSmoke));
   const leader = await cluster.settled(isSmoke ? 0 : undefined);
   await leader.show();
-  const surroundings = { others: cluster.others(leader), site };
-  const { act, undo, isEnd } = await SCENARIOS[scenario](leader, surroundings);
+  const surroundings = { cluster, contender, site };
+  const { act, undo, hasTakenEffect, isEnd } = await SCENARIOS[scenario](leader, surroundings);
   const from = cluster.clock();
   if (isEnd) cluster.log.loses(leader, from);
   const acted = act();
@@ -107,5 +113,6 @@ export async function replaceLeader({ browser, site, scenario, contender, isSmok
   await undo();
   await setTimeout(AFTERMATH_MS);
   await cluster.catchUp(leader);
+  if (!hasTakenEffect()) throw new Error(`"${scenario}" did not take effect on the leader.`);
   return { tookMs, most: cluster.log.most, isRestored: cluster.isRestored(leader) };
 }

@@ -11,6 +11,7 @@ async function main() {
     globalThis.reports.push([what, at]);
     void globalThis.report(what, at);
   };
+  document.addEventListener('freeze', () => emit('frozen'));
   addEventListener('pageshow', ({ persisted }) => persisted && emit('restored'));
   const { contender, cluster } = Object.fromEntries(new URLSearchParams(location.search));
   // Hold a reference to prevent garbage collection.
