@@ -11,9 +11,10 @@ export const WITH_HEARTBEAT = [
   { label: 'Doyen', query: { contender: 'doyen' } },
   withHeartbeat(3),
   withHeartbeat(4),
+  // This one takes as long as Doyen to replace a hung host, among three members and among two.
   {
-    label: 'The same, but 12 s if alone',
-    query: { contender: 'heartbeat', timeoutMs: 4000, aloneMs: 8000 },
+    label: 'Trystero, 4.5 s, or 12 s if alone',
+    query: { contender: 'heartbeat', timeoutMs: 4500, aloneMs: 7500 },
   },
 ];
 
