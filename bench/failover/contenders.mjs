@@ -13,8 +13,8 @@ export const WITH_HEARTBEAT = [
   withHeartbeat(4),
   // This one takes as long as Doyen to replace a hung host, among three members and among two.
   {
-    label: 'Trystero, 4.5 s, or 12 s if alone',
-    query: { contender: 'heartbeat', timeoutMs: 4500, aloneMs: 7500 },
+    label: 'Trystero, tuned heartbeat',
+    query: { contender: 'heartbeat', timeoutMs: 4500, aloneMs: 7500, isUnreliable: true },
   },
 ];
 

@@ -72,13 +72,36 @@ async function startHeartbeat() {
     update();
   }
 
-  const heartbeat = room.makeAction('heartbeat');
-  heartbeat.onMessage = (_, { peerId }) => renew(peerId);
-  setInterval(() => heartbeat.send(null), HEARTBEAT_MS);
-  room.onPeerJoin = renew;
+  const exchangeHeartbeats = query.isUnreliable ? exchangeUnreliably : exchangeAsActions;
+  exchangeHeartbeats(room, renew);
   room.onPeerLeave = forget;
   update();
   return () => timers.size + 1;
+}
+
+/** Uses Trystero's own messages. Calls `onHeard` with the ID of a peer that joins or sends one. */
+function exchangeAsActions(room, onHeard) {
+  const heartbeat = room.makeAction('heartbeat');
+  heartbeat.onMessage = (_, { peerId }) => onHeard(peerId);
+  setInterval(() => heartbeat.send(null), HEARTBEAT_MS);
+  room.onPeerJoin = onHeard;
+}
+
+/**
+ * The same, on a separate data channel that never retransmits. On Trystero's reliable channel, the
+ * first heartbeat after an outage waits behind the lost ones, whose retransmissions back off.
+ */
+function exchangeUnreliably(room, onHeard) {
+  const options = { negotiated: true, id: 100, ordered: false, maxRetransmits: 0 };
+
+  room.onPeerJoin = (id) => {
+    const channel = room.getPeers()[id].createDataChannel('heartbeat', options);
+    const send = () => channel.readyState === 'open' && channel.send('beat');
+    const timer = setInterval(send, HEARTBEAT_MS);
+    channel.onmessage = () => onHeard(id);
+    channel.onclose = () => clearInterval(timer);
+    onHeard(id);
+  };
 }
 
 async function startTrystero() {
