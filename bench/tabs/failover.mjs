@@ -38,7 +38,7 @@ const SCENARIOS = {
   'back/forward cache': async (leader, { cluster, contender, site }) => ({
     act: () => leader.leaveFor(site.url('elsewhere')),
     undo: () => leader.goBack(),
-    // A library can keep its page out of the cache, or have it evicted, which the second table
+    // A library can keep its page out of the cache, or have it evicted, as printAftermath()
     // reports. A bare lock does neither, so it shows whether the cache works at all.
     hasTakenEffect: () => contender !== 'locks' || cluster.isRestored(leader),
   }),
@@ -113,6 +113,8 @@ export async function replaceLeader({ browser, site, scenario, contender, isSmok
   await undo();
   await setTimeout(AFTERMATH_MS);
   await cluster.catchUp(leader);
-  if (!hasTakenEffect()) throw new Error(`"${scenario}" did not take effect on the leader.`);
+  if (!hasTakenEffect()) {
+    throw new Error(`"${scenario}" should suspend the leader's page, but did not (${contender}).`);
+  }
   return { tookMs, most: cluster.log.most, isRestored: cluster.isRestored(leader) };
 }
