@@ -27,6 +27,11 @@ const MAX_ATTEMPTS = 8;
 const address = new URLSearchParams(location.search);
 const cluster = address.get('cluster');
 const id = address.get('id');
+/**
+ * WebKit can return a different `timeOrigin` on each read. If it were read for each report, the
+ * observer would take one page for two, and wait for reports that it already has.
+ */
+const loadedAtMs = performance.timeOrigin;
 
 let node: DoyenNode | undefined;
 let term: Term | undefined;
@@ -109,7 +114,7 @@ function tell(event: string, atMs = wallMs()): void {
   const report: Report = {
     cluster,
     id: node.id,
-    loadedAtMs: performance.timeOrigin,
+    loadedAtMs,
     number: count++,
     atMs,
     event,
@@ -120,8 +125,8 @@ function tell(event: string, atMs = wallMs()): void {
 }
 
 /**
- * Posts a report until the server confirms it, because one that is missing hides all later ones. In
- * WebKit under load, a request sometimes never reaches the test. Duplicates are harmless.
+ * Posts a report until the server confirms it, because one that is missing hides all later ones.
+ * Firefox refuses some requests when many tabs report at once. Duplicates are harmless.
  */
 async function deliver(body: string): Promise<void> {
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
@@ -154,7 +159,7 @@ async function untilLeadingOrNext(): Promise<void> {
 }
 
 function wallMs(): number {
-  return performance.timeOrigin + performance.now();
+  return loadedAtMs + performance.now();
 }
 
 /**
