@@ -9,6 +9,8 @@ export interface Screen {
 
 export async function openScreen(): Promise<Screen> {
   const file = process.env['DOYEN_XVFB'] ?? 'Xvfb';
-  const group = new ProcessGroup(file, ['-displayfd', '3', '-nolisten', 'tcp']);
+  // Without `-noreset`, the server resets when its last client exits, and drops a browser that is
+  // connecting at that moment.
+  const group = new ProcessGroup(file, ['-displayfd', '3', '-nolisten', 'tcp', '-noreset']);
   return { group, display: `:${await group.waitForOutput(/(\d+)/, 3)}` };
 }
