@@ -97,6 +97,11 @@ export function decodeMessage(bytes: Uint8Array): {
   return { session, message };
 }
 
+/** Whether this is a whole header with a type that only a later release knows (Y5). */
+export function hasUnknownType(bytes: Uint8Array): boolean {
+  return bytes.length >= HEADER_BYTES && (bytes[0] as number) >= TYPES.length;
+}
+
 /** Prefixes an encoded message with the name of its room. */
 export function encodeEnvelope(room: string, bytes: Uint8Array): Uint8Array {
   const name = new TextEncoder().encode(room);
@@ -170,6 +175,9 @@ function rest(decoder: decoding.Decoder): Uint8Array {
 
 /** Created on first use, because jsdom has no `TextDecoder`, and importing must not throw there. */
 let nameDecoder: TextDecoder | undefined;
+
+/** The type and the session. */
+const HEADER_BYTES = 5;
 
 /** The index is the wire value, so never reorder this list. */
 const TYPES: readonly RoomMessage['type'][] = [

@@ -1,6 +1,12 @@
 import type { DoyenNode, Member, SendResult } from '@doyen/core';
 import { type EngineEvent, type Feature, isBounce, YJS_CHANNEL } from '@doyen/core/internal';
-import { decodeEnvelope, decodeMessage, encodeEnvelope, encodeMessage } from './message.ts';
+import {
+  decodeEnvelope,
+  decodeMessage,
+  encodeEnvelope,
+  encodeMessage,
+  hasUnknownType,
+} from './message.ts';
 
 /** What the router needs of a connected room. */
 export interface Route {
@@ -62,6 +68,9 @@ export class Router implements Feature {
       this.#node.featureHost.violation(from.id, 'Y5', 'a Yjs message names no room');
       return;
     }
+
+    // During a deploy, every old page would otherwise report each message of a new feature.
+    if (hasUnknownType(envelope.bytes)) return;
 
     const room = this.rooms.get(envelope.room);
     if (room) room.receive(from, envelope.bytes);
