@@ -47,7 +47,8 @@
  * - `timer-failed`: an action that `call.after()` scheduled threw, and changed nothing. Check the
  *   `cause`.
  * - `migration-failed`: `migrate()` failed, so this member cannot use the state. Fix the `cause`.
- * - `outdated-version`: a newer member has migrated the state. Reload or upgrade this one.
+ * - `outdated-version`: a newer member has migrated the state, or newer code or a newer release of
+ *   Doyen wrote the stored data, which is kept. Reload or upgrade this member.
  * - `awaiting-server`: this page cannot act until the room's `server` answers, because it has no
  *   copy or has a newer `version`. Check that the server is reachable and up to date.
  * - `members-untrusted`: this page uses `signaling`, so peers can forge its calls, although the

@@ -4,9 +4,10 @@
  * Each handle has a cursor, and returns every entry once. Callers run one operation at a time.
  * After a failure they close the handle and open a new one, which starts from the beginning.
  *
- * Operations reject with DoyenError `storage-failed`, or `storage-corrupt` if an entry that was
- * once durable is damaged. A failed or interrupted write takes effect completely or not at all. If
- * the journal is deleted while a handle is open, that handle fails.
+ * Operations reject with DoyenError `storage-failed`, `storage-corrupt` if an entry that was once
+ * durable is damaged, or `outdated-version` if a newer release wrote the journal. A failed or
+ * interrupted write takes effect completely or not at all. If the journal is deleted while a handle
+ * is open, that handle fails.
  */
 export interface Journal {
   /** Returns the entries after the cursor, oldest first, and moves the cursor past them. */
@@ -32,6 +33,13 @@ export interface Journal {
    * if there is none. Handles that have returned an entry fail from then on, including this one.
    */
   delete(): Promise<void>;
+
+  /**
+   * Like `delete()`, but keeps the damaged data under another name until the next `delete()`.
+   *
+   * @internal
+   */
+  setAside?(): Promise<void>;
 
   /** Releases the handle's resources. Idempotent. */
   close(): void;

@@ -1,4 +1,5 @@
 import { DoyenError } from '../base/error.ts';
+import { checkFormat } from '../base/stored-format.ts';
 import { checkToken, type FencingToken } from '../base/token.ts';
 import { checkValue, FUNCTION } from '../base/validation.ts';
 import { FencedError } from './fenced-error.ts';
@@ -33,9 +34,11 @@ export function raiseMark({
 
 /**
  * Validates a high-water mark read from storage.
- * @throws DoyenError `storage-corrupt` if it is invalid. The stored value is left untouched.
+ * @throws DoyenError `storage-corrupt` if it is invalid, or `outdated-version` if a newer release
+ * wrote it. The stored value is left untouched.
  */
 export function storedMark(value: unknown): FencingToken {
+  checkFormat(value, 'The stored high-water mark');
   try {
     return checkToken(value as FencingToken);
   } catch (cause) {

@@ -42,7 +42,8 @@ export interface PostgresFenceOptions<Client extends PostgresClient = PostgresCl
  *
  * `admit()` passes on the errors of the effect and of `pg`. It rejects with the {@link DoyenError}
  * code `fence-failed` if the connection closes, or the effect is idle for too long, ignores a failed
- * statement or misuses its client. A damaged mark is `storage-corrupt`, and a full queue is `busy`.
+ * statement or misuses its client. A damaged mark is `storage-corrupt`, one from a newer release is
+ * `outdated-version`, and a full queue is `busy`.
  *
  * @param options - The pool and the key for the high-water mark.
  * @returns A fence whose effects are functions that receive a client of the pool.

@@ -94,10 +94,11 @@ class RedisFence implements Fence<readonly RedisCommand[], readonly unknown[]> {
   }
 
   async highestEpoch(): Promise<number> {
-    const mark = await this.#send('HMGET', this.#options.key, 'cluster', 'epoch', 'holder');
-    const [cluster, epoch, holder] = Array.isArray(mark) ? mark : [];
-    if (cluster === null && epoch === null && holder === null) return 0;
-    return storedMark({ cluster, epoch: Number(epoch), holder }).epoch;
+    const fields = ['cluster', 'epoch', 'holder', 'format'];
+    const mark = await this.#send('HMGET', this.#options.key, ...fields);
+    const [cluster, epoch, holder, format] = Array.isArray(mark) ? mark : [];
+    if (cluster === null && epoch === null && holder === null && !format) return 0;
+    return storedMark({ cluster, epoch: Number(epoch), holder, format }).epoch;
   }
 
   async #run(keys: readonly string[], words: readonly string[]): Promise<[FenceVerdict, unknown]> {
@@ -117,7 +118,8 @@ class RedisFence implements Fence<readonly RedisCommand[], readonly unknown[]> {
     }
 
     const [verdict, detail] = reply;
-    if (verdict === 'corrupt') storedMark(undefined);
+    // This throws, and says whether the mark is damaged or newer.
+    if (verdict === 'unreadable') storedMark({ format: detail });
     return [verdict, detail];
   }
 

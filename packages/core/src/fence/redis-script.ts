@@ -8,10 +8,12 @@
  */
 export const REDIS_SCRIPT = `
 local cluster, epoch, holder, only = ARGV[1], ARGV[2], ARGV[3], ARGV[4]
-local mark = redis.call('HMGET', KEYS[1], 'cluster', 'epoch', 'holder')
+local mark = redis.call('HMGET', KEYS[1], 'cluster', 'epoch', 'holder', 'format')
 local highestEpoch = tonumber(mark[2] or '0')
-if redis.call('EXISTS', KEYS[1]) == 1 and not (mark[1] and mark[2] and mark[3] and highestEpoch) then
-  return {'corrupt'}
+local format = mark[4] or '1'
+local isReadable = mark[1] and mark[2] and mark[3] and highestEpoch and format == '1'
+if redis.call('EXISTS', KEYS[1]) == 1 and not isReadable then
+  return {'unreadable', format}
 end
 if cluster ~= (mark[1] or cluster) or cluster ~= (only ~= '' and only or cluster) then
   return {'foreign', mark[2] or '0'}

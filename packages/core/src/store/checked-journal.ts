@@ -35,6 +35,7 @@ function checkedJournal(key: string, open: (key: string) => Journal): Journal {
       return attempt('compact', () => journal.compact(snapshot));
     },
     delete: () => attempt('delete', () => journal.delete()),
+    setAside: () => attempt('set aside', () => journal.setAside?.() ?? journal.delete()),
     close() {
       isClosed = true;
       journal.close();

@@ -1,5 +1,6 @@
 import { DoyenError } from '../base/error.ts';
 import type { Journal } from '../base/journal.ts';
+import { checkFormat } from '../base/stored-format.ts';
 import type { DurableObjectStorage, Entries } from './durable-object-storage.ts';
 
 /** The positions of a journal's entries. `id` tells it apart from a deleted predecessor. */
@@ -65,6 +66,7 @@ export class DurableObjectJournal implements Journal {
   async #transact<T>(work: (values: Entries, head?: Head) => Promise<T>): Promise<T> {
     const result = await this.#storage.transaction(async (values) => {
       const head = (await values.get(this.#keyOf('head'))) as Head | undefined;
+      checkFormat(head, `The journal ${JSON.stringify(this.#key)}`);
       if (head !== undefined && !(head?.first <= head?.last)) throw corrupt(this.#keyOf('head'));
       if (this.#id !== undefined && this.#id !== head?.id) throw new Error('it was deleted');
       return work(values, head);

@@ -1,5 +1,6 @@
 import { DoyenError } from '../base/error.ts';
 import type { Journal } from '../base/journal.ts';
+import { checkFormat } from '../base/stored-format.ts';
 import {
   type FilePlace,
   isMissing,
@@ -75,11 +76,16 @@ export class FileJournal implements Journal {
 
   delete(): Promise<void> {
     return this.#exclusively(async () => {
-      for (const path of [`${this.#path}.tmp`, this.#path]) {
-        await this.#place.files.unlink(path).catch((error: unknown) => {
-          if (!isMissing(error)) throw error;
-        });
+      for (const path of [`${this.#path}.tmp`, `${this.#path}.damaged`, this.#path]) {
+        await this.#place.files.unlink(path).catch(ignoreMissing);
       }
+      await syncFolder(this.#place);
+    });
+  }
+
+  setAside(): Promise<void> {
+    return this.#exclusively(async () => {
+      await this.#place.files.rename(this.#path, `${this.#path}.damaged`).catch(ignoreMissing);
       await syncFolder(this.#place);
     });
   }
@@ -139,6 +145,7 @@ export class FileJournal implements Journal {
   async #readHeader(file: OpenFile): Promise<Header> {
     const { texts } = await decodeLines(await readBytes(file, { offset: 0, length: HEADER_BYTES }));
     const [format, id = '', generation, base] = texts[0]?.split(' ') ?? [];
+    checkFormat({ format: format?.split('/')[1] }, this.#path);
     if (format !== FORMAT) throw this.#corruptAt(0);
     return { id, generation: Number(generation), base: Number(base) };
   }
@@ -198,6 +205,10 @@ export class FileJournal implements Journal {
     const message = `${this.#path} is damaged at byte ${offset}; it was left untouched.`;
     return new DoyenError('storage-corrupt', message);
   }
+}
+
+function ignoreMissing(error: unknown): void {
+  if (!isMissing(error)) throw error;
 }
 
 /** Orders operations across handles, since a node can rejoin while its last write is in flight. */

@@ -24,8 +24,8 @@ import type { Store } from './store.ts';
  *
  * Each `replicated()` state has a checksummed journal named `<file>.<hash>.journal`, which only one
  * process may use at a time. A last entry that a crash left incomplete is dropped. Any other damage
- * is reported as `storage-corrupt`, and the file is left untouched unless it holds a room's saved
- * copies, which start afresh.
+ * is reported as `storage-corrupt`, and the file is left untouched. If it holds a room's saved
+ * copies, it is renamed to `<file>.<hash>.journal.damaged` once there is new work to save.
  *
  * @param path - A file in an existing directory on a local disk. A relative path is resolved
  * immediately.

@@ -1,5 +1,6 @@
 import { DoyenError } from '../base/error.ts';
 import type { Journal } from '../base/journal.ts';
+import { checkFormat } from '../base/stored-format.ts';
 import { requireIndexedDb } from '../platform/runtime.ts';
 import { EvictionError } from './eviction-error.ts';
 import {
@@ -165,6 +166,7 @@ async function recountUsage(database: IDBDatabase): Promise<void> {
 function entriesOf(rows: readonly unknown[]): string[] {
   let entries: string[] = [];
   for (const row of rows) {
+    checkFormat(row, 'An IndexedDB journal');
     const { snapshot } = Object(row);
     if (typeof row === 'string') {
       entries.push(row);

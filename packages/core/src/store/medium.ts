@@ -1,4 +1,5 @@
 import { DoyenError } from '../base/error.ts';
+import { checkFormat } from '../base/stored-format.ts';
 import { isBytes, isRecord, MAX_RECORD_BYTES } from './record.ts';
 import type { Store } from './store.ts';
 
@@ -34,6 +35,8 @@ class MediumStore implements Store {
     const found = await this.#enqueue(`${named(key)} cannot be read`, () => this.#medium.read(key));
     if (found === null) return null;
     if (isRecord(found)) return copyOf(found);
+
+    checkFormat(found, named(key));
     const expected = `1 to ${MAX_RECORD_BYTES} bytes`;
     throw new DoyenError(
       'storage-corrupt',

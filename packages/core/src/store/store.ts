@@ -11,8 +11,8 @@ export interface Store {
   /**
    * Returns the last record written to `key`, or `null` if there is none.
    *
-   * @throws DoyenError `storage-failed` if the read fails, or `storage-corrupt` if the stored value
-   * is not a valid record.
+   * @throws DoyenError `storage-failed` if the read fails, `storage-corrupt` if the stored value
+   * is not a valid record, or `outdated-version` if a newer release wrote it.
    */
   read(key: string): Promise<Uint8Array | null>;
 

@@ -85,6 +85,25 @@ describe.each([
     }
   });
 
+  it.each([[['format', '2']], [['cluster', 'c', 'epoch', '1', 'holder', 'x', 'format', '2']]])(
+    'E23: the newer high-water mark %j is refused and kept',
+    async (fields) => {
+      const { client, command } = await server.connection();
+      const { key } = new RedisBench(server);
+      await command('HSET', key, ...fields);
+      const before = await command('HGETALL', key);
+
+      const fence = redisFence({ client, key });
+      const newer = { code: 'outdated-version' };
+      await expect(fence.admit(token(2), [['SET', `${key}:x`, 1]])).rejects.toMatchObject(newer);
+      await expect(fence.highestEpoch()).rejects.toMatchObject(newer);
+      expect([await command('HGETALL', key), await command('GET', `${key}:x`)]).toEqual([
+        before,
+        null,
+      ]);
+    },
+  );
+
   it('X2: open() repairs a high-water mark lost in a Redis failover', async () => {
     const { client, command } = await server.connection();
     const { key } = new RedisBench(server);

@@ -1,4 +1,5 @@
 import { DoyenError } from '../../base/error.ts';
+import { checkTextFormat } from '../../base/stored-format.ts';
 import type { Driver } from './driver.ts';
 import type { RankElection } from './machine/election/by-rank/by-rank.ts';
 import type { DurableEpoch } from './machine/election/by-rank/durable-epoch.ts';
@@ -63,11 +64,13 @@ export class EpochStorage {
   };
 }
 
-/** @throws DoyenError `storage-corrupt`. */
+/** @throws DoyenError `storage-corrupt`, or `outdated-version` for a newer format. */
 export function decodeEpoch(bytes: Uint8Array | null): number {
   if (!bytes) return 0;
   const text = new TextDecoder().decode(bytes);
   if (/^\d+$/.test(text) && Number.isSafeInteger(Number(text))) return Number(text);
+
+  checkTextFormat(text, 'The stored epoch');
   throw new DoyenError(
     'storage-corrupt',
     `The stored record (${bytes.length} bytes) is not an epoch.`,

@@ -34,7 +34,7 @@ export class StoredRecord {
 
   /**
    * Reads the record. `onOutage` is called if that has to be retried.
-   * @throws DoyenError `storage-corrupt`, or anything after `close()`.
+   * @throws DoyenError `storage-corrupt` or `outdated-version`, or anything after `close()`.
    */
   async read(onOutage: () => void): Promise<Uint8Array | null> {
     this.#previous = await this.#retry(() => this.#read(), onOutage);
@@ -62,14 +62,14 @@ export class StoredRecord {
     return isWritten;
   }
 
-  /** Runs `work`, which uses this record, and fails the node on corruption or a conflict (E22b). */
+  /** Runs `work`, which uses this record, and fails the node if that is unusable (E22b, E23). */
   async use(work: () => Promise<void>): Promise<void> {
     try {
       await work();
     } catch (error) {
       if (this.#closing.signal.aborted) return;
       const code = codeOf(error);
-      if (code !== 'storage-corrupt' && code !== 'storage-conflict') throw error;
+      if (!isUnreadable(code) && code !== 'storage-conflict') throw error;
       const message = `This node cannot use its store. ${describeThrown(error)}`;
       this.#driver.fault(code, message, error);
       this.#driver.input((machine) => machine.fail({ code, message }));
@@ -122,7 +122,7 @@ export class StoredRecord {
     return retry(attempt, {
       platform: this.#driver.platform,
       signal: this.#closing.signal,
-      isFinal: (error) => codeOf(error) === 'storage-corrupt',
+      isFinal: (error) => isUnreadable(codeOf(error)),
       onOutage: (error) => {
         onOutage();
         const message = `The store failed, and is retried until it works: ${describeThrown(error)}`;
@@ -143,6 +143,7 @@ export class StoredRecord {
 }
 
 const codeOf = (error: unknown) => (error instanceof DoyenError ? error.code : null);
+const isUnreadable = (code: unknown) => code === 'storage-corrupt' || code === 'outdated-version';
 
 // A supervisor typically kills a process 10 s after asking it to stop.
 const MAX_LAST_WRITE_MS = 5000;

@@ -1,7 +1,9 @@
 import { DoyenError } from '../../base/error.ts';
+import { checkFormat } from '../../base/stored-format.ts';
 import { uid } from '../../platform/uid.ts';
 import type { Driver } from './driver.ts';
 import type { StoreEffect } from './machine/effect.ts';
+import { formatOfRecord } from './machine/election/by-vote/record-codec.ts';
 import type { StoredRecord } from './stored-record.ts';
 import { votingOf } from './voters.ts';
 
@@ -35,6 +37,8 @@ export class VoterStorage {
 
   async #read(): Promise<void> {
     const bytes = await this.#record.read(this.#suspend);
+    if (bytes) checkFormat({ format: formatOfRecord(bytes) }, 'The stored voter record');
+
     let problem: string | null = null;
     this.#driver.input((machine) => {
       problem = votingOf(machine).restore(bytes, this.#freshId);

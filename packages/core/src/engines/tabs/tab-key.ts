@@ -1,4 +1,5 @@
 import { DoyenError } from '../../base/error.ts';
+import { checkTextFormat } from '../../base/stored-format.ts';
 import { hold, type Locks } from '../../platform/locks.ts';
 import { afterPrerendering, watchPage } from '../../platform/page-lifecycle.ts';
 import { randomKey } from '../../platform/random-key.ts';
@@ -15,7 +16,7 @@ import { webLocks } from '../../platform/runtime.ts';
  * @param name - Distinguishes multiple keys in one tab.
  * @returns The key, which is otherwise stable for a given `name`.
  * @throws {@link DoyenError} `unsupported` without Web Locks or `sessionStorage`, as in insecure
- * contexts, workers and Node.js.
+ * contexts, workers and Node.js, or `outdated-version` if a newer release stored the key.
  * @example
  * const node = await join({ cluster: 'my-app', id: await tabKey() });
  */
@@ -37,6 +38,7 @@ async function acquireKey(name: string): Promise<string> {
   // A frame shares its tab's session storage, but is a separate member.
   const entry = `${name}/${globalThis.frameElement ? 'frame-key' : 'tab-key'}`;
   const stored = storage.getItem(entry);
+  checkTextFormat(stored ?? '', `tabKey(): the entry ${entry}`);
   if (stored !== null && KEY.test(stored)) {
     const lock = `${entry}/${stored}`;
     // A page that is busy loading can miss the short deadline even for a free lock. It would then

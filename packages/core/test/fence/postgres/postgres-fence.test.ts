@@ -299,6 +299,18 @@ describe('the table', () => {
     expect(await fence.highestEpoch()).toBe(2);
   });
 
+  it('E23: a newer mark is refused and kept', async () => {
+    const { fence, sql } = await setUp();
+    await fence.open(token(1));
+    await sql(`UPDATE doyen_fences SET mark = mark || '{"format":2}'`);
+
+    await expect(fence.open(token(2))).rejects.toMatchObject({ code: 'outdated-version' });
+    await expect(fence.highestEpoch()).rejects.toMatchObject({ code: 'outdated-version' });
+    expect(await sql('SELECT mark FROM doyen_fences')).toEqual([
+      { mark: { ...token(1), format: 2 } },
+    ]);
+  });
+
   it.each([null, 'seven', { epoch: 7 }])('X5f: the mark %j is storage-corrupt', async (mark) => {
     const { fence, sql } = await setUp();
     await fence.open(token(1));

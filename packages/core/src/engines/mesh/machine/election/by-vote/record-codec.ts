@@ -28,6 +28,11 @@ export function decodeRecord(bytes: Uint8Array, owner: RecordOwner): VoterRecord
   throw new CodecError(`it belongs to ${id} in ${cluster}, not to ${owner.id} in ${owner.cluster}`);
 }
 
+/** Returns `undefined` for a damaged record, whose first byte could pass for a newer version. */
+export function formatOfRecord(bytes: Uint8Array): number | undefined {
+  return checksumOf(bytes) === INTACT ? bytes[0] : undefined;
+}
+
 /** The layout version. Every version starts with this byte and ends with the checksum. */
 const VERSION = 1;
 
