@@ -52,12 +52,16 @@ test('R36: resolves with the saved copy, and holds calls until the room is ready
 });
 
 test('R36: previews the calls that only another saved copy has', async () => {
-  const { open, openAlone, handler } = await returningDevice({ version: 1 });
-  // Older code leaves the first copy alone, and saves a second one.
-  const older = await openAlone();
-  await older.actions.add('b');
-  await older.node.leave();
-  const room = await open({ version: 1 });
+  const { store, open, openAlone, handler } = await returningDevice();
+  // A second page saves a copy without having seen the first, as a tab that was cut off would.
+  const apart = memoryStore();
+  const second = await openAlone({ store: apart });
+  await second.actions.add('b');
+  await second.node.leave();
+  const [[key]] = JSON.parse((await apart.journal('copies').read()).join());
+  for (const entry of await apart.journal(key).read()) await store.journal(key).append(entry);
+
+  const room = await open();
   expect([room.preview.toSorted(), room.pending]).toEqual([['a', 'b'], 1]);
   handler().discovery(0);
   await room.actions.add('c');

@@ -26,7 +26,8 @@ export function clusterOf(journalKey: string): string {
 /**
  * Returns a room's saved value and version.
  *
- * @throws DoyenError `storage-corrupt` if the room is too damaged for a server to open.
+ * @throws DoyenError `storage-corrupt` if the room is too damaged for a server to open, or
+ * `outdated-version` if a newer release wrote it.
  */
 export async function decodeRoom({ record, entries }: RoomData) {
   // The epoch is not needed here, but decoding it throws if the record is damaged.

@@ -40,7 +40,11 @@ async function device(seed = 1) {
   await sim.runUntil(() => sim.node('n1').leadership.isSelf);
   const { featureHost } = sim.node('n1');
   const faults: string[] = [];
-  const listener = { onFailure: (code: string) => faults.push(code), onLoaded: () => undefined };
+  const listener = {
+    onFailure: (code: string) => faults.push(code),
+    onNewerFormat: ({ code }: { code: string }) => faults.push(code),
+    onLoaded: () => undefined,
+  };
   const open = async (instance: string, name = 'state') => {
     const copies = openCopies(
       { ...featureHost, instance },
@@ -184,6 +188,34 @@ describe('the journal of saved copies', () => {
       await sim.run(50);
     }
     expect(valuesOf(await open('next'))).toEqual(['document', ...range(32).slice(1)]);
+  });
+
+  it('R28: deletes only the stale copy beside one that is used', async () => {
+    const { sim, open, save, visit, sleep, entries } = await device();
+    const author = await open('author');
+    await save(author, 'document', 1);
+    author.close();
+    await visit('state', savedOf('stale'));
+
+    await sleep(31);
+    await visit('other', savedOf('other'));
+    await sim.run(1000);
+    expect(
+      entries()
+        .join()
+        .match(/document|stale/g),
+    ).toEqual(['document']);
+  });
+
+  it('R29a: keeps a malformed copy with work until a page has saved as much', async () => {
+    const { sim, open, save, entries } = await device();
+    await drive(sim, (await open('bad')).save({ ...savedOf('bad work', 5), backlog: 1 as never }));
+    const next = await open('next');
+    for (const stake of [0, 4, 5]) {
+      await save(next, 'new', stake);
+      await sim.run(100);
+      expect(entries().join().includes('bad work')).toBe(stake < 5);
+    }
   });
 
   it('R29: discards a malformed copy once, and keeps the others', async () => {

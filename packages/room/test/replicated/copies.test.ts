@@ -190,14 +190,10 @@ describe('expiry', () => {
     expect(faults).toEqual([]);
   });
 
-  it.each([
-    ['unused', []],
-    ['used', ['day 0']],
-  ])('R28: deletes only the stale copies beside one that is %s', async (kind, kept) => {
-    const { sim, start, add, refuse, list, stored } = laptop();
+  it('R28: deletes each unused copy of a room on its own day', async () => {
+    const { sim, start, add, refuse, stored } = laptop();
     start('newer');
-    if (kind === 'unused') await refuse('newer', 'day 0', 'list', 2);
-    else await drive(sim, list('newer', 'list', { version: 2 }).actions.add('day 0'));
+    await refuse('newer', 'day 0', 'list', 2);
     await sim.run(1000);
     sim.crash('newer');
     start('older', 20);
@@ -211,8 +207,8 @@ describe('expiry', () => {
       return new Set(stored().match(/day \d+/g));
     };
     expect(await visit(29)).toEqual(new Set(['day 0', 'day 20']));
-    expect(await visit(31)).toEqual(new Set([...kept, 'day 20']));
-    expect(await visit(51)).toEqual(new Set(kept));
+    expect(await visit(31)).toEqual(new Set(['day 20']));
+    expect(await visit(51)).toEqual(new Set());
   });
 });
 

@@ -1,6 +1,7 @@
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { combine, type DoyenNode, join, MemoryNetwork, memory, type Transport } from '@doyen/core';
 import { withResolvers } from '@doyen/core/internal';
 import { fileStore } from '@doyen/core/store';
@@ -79,6 +80,26 @@ describe('saved copies in a file store', () => {
     await (await restart(alone())).actions.add('kept');
     expect(new Set(faults)).toEqual(new Set(['storage-corrupt']));
     expect((await restart(alone())).value).toEqual(['kept']);
+  });
+
+  it('R29a: an empty room leaves a damaged file, and new work only renames it', async () => {
+    await (await restart(alone())).actions.add('precious');
+    await node?.leave();
+    const contents = async () => Promise.all((await journals()).map((at) => readFile(at, 'utf8')));
+    const at = (await contents()).findIndex((text) => text.includes('precious'));
+    const file = (await journals())[at] as string;
+    const damaged = (await readFile(file, 'utf8')).replace('precious', 'precioux');
+    await writeFile(file, damaged);
+
+    const list = await restart(alone());
+    await sleep(200);
+    expect([list.value, faults]).toEqual([[], ['storage-corrupt']]);
+    expect(await readFile(file, 'utf8')).toBe(damaged);
+
+    await list.actions.add('new');
+    expect(await readFile(`${file}.damaged`, 'utf8')).toBe(damaged);
+    await list.forget();
+    expect(await journals()).toEqual([]);
   });
 
   it('R27: a copy belongs to the secret, whichever transport declares it', async () => {

@@ -247,11 +247,12 @@ test('R21: a copy from newer code is reported, and kept for that code', async ()
   const sim = simulateMode('devices', { nodes: 1 });
   await drive(sim, upgraded(sim.node('n1')).actions.add('new'));
   const old = listOn(sim, sim.restart('n1').id);
-  expect(await drive(sim, old.actions.add('old'))).toBe(1);
+  const refusal = { code: 'outdated-version' };
+  await expect(drive(sim, old.actions.add('old'))).rejects.toMatchObject(refusal);
   expect(codesOf(sim, 'n1', 'fault')).toEqual(['outdated-version']);
   const next = upgraded(sim.restart('n1'));
   await sim.run(15_000);
-  expect([...next.value.items].sort()).toEqual(['new', 'old']);
+  expect(next.value.items).toEqual(['new']);
 });
 
 describe('a rollback', () => {

@@ -53,6 +53,7 @@ export function storageTests(start: StartSite): void {
 
   test.concurrent.for([
     ['storage-corrupt', 'setEpoch', 'junk', '9'],
+    ['outdated-version', 'setEpoch', '{"format":2}', '9'],
     ['storage-failed', 'setStorageDown', true, false],
   ] as const)(
     'D5: after %s, visitors carry on until the node has been replaced',

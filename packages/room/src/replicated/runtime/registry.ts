@@ -153,7 +153,7 @@ class Registry implements Feature {
 
     const [name, message] = packet;
     const driver = this.#drivers.get(name);
-    if (driver?.deletion) {
+    if (driver?.closed) {
       if (message.type !== 'closed') driver.sendClosed(from);
       return;
     }

@@ -2,7 +2,7 @@
 // its start in microseconds, or 0 before the first call. It works like a fencing token: the index
 // holds the current one, and a page that has an older one can no longer write.
 import type { Journal } from '@doyen/core/store';
-import { CLEARING_ENTRY, NO_OP_ENTRY } from './journal.ts';
+import { CLEARING_ENTRY, NO_OP_ENTRY, setAside } from './journal.ts';
 
 /**
  * Each generation has its own journals. A frozen tab delays the deletion of a database, and a room
@@ -69,6 +69,7 @@ export function fenced(journal: Journal, admit: () => Promise<void>): Journal {
     },
     compact: (snapshot) => journal.compact(snapshot),
     delete: () => journal.delete(),
+    setAside: () => setAside(journal),
     close: () => journal.close(),
   };
 }

@@ -1,14 +1,9 @@
+import { isNewerFormat } from '@doyen/core/internal';
 import type { Journal } from '@doyen/core/store';
 import * as v from 'valibot';
+import { isCorruption, parseEntry, unreadableError } from '../stored-entry.ts';
 import { generationOf, nextGeneration } from './generation.ts';
-import {
-  CLEARING_ENTRY,
-  CopiesJournal,
-  corruption,
-  type Device,
-  EXPIRY_MS,
-  isCorruption,
-} from './journal.ts';
+import { CLEARING_ENTRY, CopiesJournal, type Device, EXPIRY_MS, setAside } from './journal.ts';
 import { awaitJournal, COPY_WAIT_MS, FORGET_MS } from './turns.ts';
 
 /**
@@ -67,7 +62,11 @@ export class CopiesIndex {
    * `knownKeys`.
    */
   forgetAll(knownKeys: readonly string[]): Promise<void> {
-    return twice(() => this.#forgetAll(knownKeys));
+    return this.#forgetAll(knownKeys).catch(async (error: unknown) => {
+      // A logout must work after a rollback too, and deletes a newer release's index with the rest.
+      if (isNewerFormat(error)) await this.#limit(this.#use(INDEX_KEY, (index) => index.delete()));
+      return this.#forgetAll(knownKeys);
+    });
   }
 
   /** Erases journals whose generation has ended, in the background. */
@@ -80,6 +79,11 @@ export class CopiesIndex {
   async delete(key: string): Promise<void> {
     await this.#use(key, (journal) => journal.delete());
     await this.#unlist([key]);
+  }
+
+  /** Makes way for a new journal under the key of a damaged one. */
+  async setAside(key: string): Promise<void> {
+    await this.#use(key, setAside);
   }
 
   /** Deletes the expired copies of every state but one, whose page does that itself. */
@@ -186,7 +190,11 @@ export class CopiesIndex {
   }
 
   async #expire(key: string): Promise<void> {
-    const journal = new CopiesJournal(this.#device, key, this.#onDamage);
+    // What is damaged or newer may have work. It stays, and is reported when its room is opened.
+    const isKept = (error: unknown) => isCorruption(error) || isNewerFormat(error);
+    const journal = new CopiesJournal(this.#device, key, (error) => {
+      if (!isKept(error)) this.#onDamage(error);
+    });
     try {
       await journal.read();
       // Parsing takes a while, during which the room may have been opened again.
@@ -199,9 +207,7 @@ export class CopiesIndex {
       await journal.tidy();
       await this.reschedule(journal);
     } catch (error) {
-      if (!isCorruption(error)) throw error;
-      this.#onDamage(error);
-      await this.delete(key);
+      if (!isKept(error)) throw error;
     } finally {
       journal.close();
     }
@@ -254,14 +260,14 @@ async function update(journal: Journal, decide: (listing: Listing) => Change[]):
 
 function replay(listing: Listing, texts: readonly string[]): Listing {
   try {
-    for (const [key, since] of texts.flatMap((text) => v.parse(entrySchema, JSON.parse(text)))) {
+    for (const [key, since] of texts.flatMap((text) => parseEntry(entrySchema, text) as Change[])) {
       if (since === null) listing.delete(key);
       // Of two concurrent calls of forgetAll(), the earlier one can be the last to append.
       else listing.set(key, key === GENERATION ? Math.max(since, generationIn(listing)) : since);
     }
     return listing;
   } catch (cause) {
-    throw corruption('The list of saved copies is damaged.', cause);
+    throw unreadableError('The list of saved copies is damaged.', cause);
   }
 }
 
@@ -270,7 +276,7 @@ const generationIn = (listing: Listing): number => listing.get(GENERATION) ?? 0;
 /** The first attempt fails if another page deletes the journal meanwhile, which is no fault. */
 const twice = <T>(attempt: () => Promise<T>): Promise<T> => attempt().catch(attempt);
 
-const entrySchema = v.array(v.tuple([v.string(), v.nullable(v.number())]));
+const entrySchema = v.array(v.strictTuple([v.string(), v.nullable(v.number())]));
 const INDEX_KEY = 'copies';
 const GENERATION = 'generation';
 const CLEARED = -1;

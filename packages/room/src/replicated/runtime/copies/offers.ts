@@ -22,6 +22,10 @@ export class Offers {
     return copies.map(({ saved }) => saved);
   }
 
+  peek(): Saved[] {
+    return this.#open.map(({ saved }) => saved);
+  }
+
   isNew(copy: Copy): boolean {
     return !this.#isTaken(copy) && !this.#open.includes(copy);
   }
