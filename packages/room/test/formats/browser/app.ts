@@ -19,7 +19,7 @@ function open(request: IDBOpenDBRequest): Promise<IDBDatabase> {
   });
 }
 
-const app = {
+export const app = {
   browserKey,
   async restore({ name, version, store, autoIncrement, rows }: Database) {
     const request = indexedDB.open(name, version);
