@@ -34,6 +34,20 @@ jobs:
         if: github.event_name == 'schedule'
         run: echo "batch=$(( $(date +%s) / 86400 * 32 ))" >> "$GITHUB_OUTPUT"
 
+  # Every push to main is a release. The other jobs' shallow clones lack the commit to compare with.
+  version:
+    if: github.event_name == 'pull_request' || (github.event_name == 'push' && !github.event.created)
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - run: node scripts/release/check-version.mjs "$BASE"
+        env:
+          BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+
   # One job for each suite, including those that `.ci/run` alone leaves to `--extra`.
   test:
     name: ${{ matrix.name }}

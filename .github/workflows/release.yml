@@ -31,11 +31,6 @@ jobs:
             jq -e '.repository.url // "" | contains(env.GITHUB_REPOSITORY)' "$file" ||
               { echo "::error file=$file::Set repository.url. See docs/internals/RELEASING.md."; exit 1; }
           done
-      - name: Check that no changesets are pending
-        run: |
-          if compgen -G '.changeset/*.md'; then
-            echo "::error::Run npm run release:version, and commit the result."; exit 1
-          fi
       - run: npm run pack
       - uses: actions/upload-artifact@v4
         with:

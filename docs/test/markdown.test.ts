@@ -3,9 +3,7 @@ import { expect, test } from 'vitest';
 import { files, isProduct, read } from '../../test-support/source.ts';
 import { visibleRuleIds } from './rule-ids.ts';
 
-const markdown = files.filter(
-  (file) => file.endsWith('.md') && !file.startsWith('.changeset/') && !file.endsWith('.api.md'),
-);
+const markdown = files.filter((file) => file.endsWith('.md') && !file.endsWith('.api.md'));
 
 test('links between documents resolve', () => {
   expect(markdown).not.toEqual([]);

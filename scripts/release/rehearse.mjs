@@ -38,11 +38,6 @@ process.exit(0);
 async function prepare() {
   console.log('Preparing a release in a fresh clone');
   await clone.run('git init -b main && git pull --depth 1 "$SOURCE" HEAD', { SOURCE: root });
-  await clone.run('git config user.name Rehearsal && git config user.email rehearsal@example.com');
-  await clone.run('git config commit.gpgSign false');
-  // This installs the tools that the next command needs.
-  await clone.run('npm run pack');
-  await clone.run('npm run release:version && git commit --all --allow-empty -m Release');
   await clone.run('npm run pack');
 }
 
