@@ -23,3 +23,11 @@ packageExtensions:
   dependency-cruiser:
     dependencies:
       typescript: 6.0.3
+# The root links to these only in an installation from a git URL (scripts/release/prepare.mjs).
+overrides:
+  "doyen>@doyen/core": "-"
+  "doyen>@doyen/react": "-"
+  "doyen>@doyen/room": "-"
+  "doyen>@doyen/signaling": "-"
+  "doyen>@doyen/webrtc": "-"
+  "doyen>@doyen/yjs": "-"

@@ -9,11 +9,7 @@ export async function followGuide({ guide, bundler, env }) {
   for (const [, code, name] of guide.matchAll(/^```\w+\n((?:\/\/|<!--) (\w+\.\w+).*?)^```/gms)) {
     project.write(name, code);
   }
-  const lines = [
-    'npm init -y',
-    ...commandsUnder(guide, 'Installation'),
-    ...commandsUnder(guide, bundler),
-  ];
+  const lines = ['npm init -y', 'npm install @doyen/core', ...commandsUnder(guide, bundler)];
   for (const line of lines.slice(0, -1)) await project.run(line, env);
   await checkFailover(await project.serve(lines.at(-1), env));
 }
