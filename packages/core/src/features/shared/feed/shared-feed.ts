@@ -17,7 +17,8 @@ import type { FeedFactory, FeedOptions, SharedFeed } from './types.ts';
  * @param name - Identifies the feed within the origin. Change it when cursors change their meaning.
  * @param connect - Opens a connection in the leading tab, and may return methods or a cleanup.
  * @param options - `compare`, and the options of `shared()` except `initial`.
- * @returns A handle, or with `keyed: true` a function that returns the handle for a key.
+ * @returns A function that returns the handle for a key, such as the id of whoever is logged in.
+ * With `keyed: false`, it is the handle itself.
  * @throws TypeError or RangeError for an invalid argument.
  * @example
  * const orders = sharedFeed('orders', async ({ after, emit, fail, signal }) => {
@@ -31,12 +32,13 @@ import type { FeedFactory, FeedOptions, SharedFeed } from './types.ts';
  *   await new Promise((resolve) => (socket.onopen = resolve));
  * }, { compare: (a, b) => Number(a) - Number(b) }); // if ids are growing numbers, one per event
  *
- * orders.listen(apply, { onGap: load }); // load() fetches a snapshot, and returns its cursor
+ * // load() fetches a snapshot, and returns its cursor.
+ * orders(user.id).listen(apply, { onGap: load });
  */
 export function sharedFeed<
   Api extends FactoryResult<Api>,
   Event = unknown,
-  Keyed extends boolean = false,
+  Keyed extends boolean = true,
 >(
   name: string,
   connect: FeedFactory<Api, Event>,
