@@ -9,6 +9,10 @@ import path from 'node:path';
 /** Returns the path of a new claim that holds the lock, or `undefined` if there is another. */
 export async function tryClaim(folder: string): Promise<string | undefined> {
   const scope = await pidScope();
+  // Rooms are private, so other local accounts must not read them. An existing folder keeps its
+  // mode, because it may be shared with a backup job, and so do the folders above it (D40d).
+  await mkdir(path.dirname(folder), { recursive: true });
+  await mkdir(folder, { recursive: true, mode: 0o700 });
   const directory = path.join(folder, 'lock');
   await mkdir(directory, { recursive: true });
 

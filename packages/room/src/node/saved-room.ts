@@ -1,6 +1,5 @@
 // The stored form of a room, for listing, reading and importing it without starting its node.
 
-import { SERVER_ID } from '@doyen/core/internal';
 import { decodeEpoch } from '@doyen/core/internal/network';
 import { savedValueOf } from '../replicated/runtime/journal-entries.ts';
 
@@ -11,16 +10,6 @@ export interface RoomData {
   /** The node's encoded epoch, or `null` if it has not stored one yet. */
   readonly record: Uint8Array | null;
   readonly entries: readonly string[];
-}
-
-/** The keys under which a room's node stores its record and its journal. */
-export function keysOf(cluster: string) {
-  const record = `${cluster}\n${SERVER_ID}`;
-  return { record, journal: `${record}\nroom` };
-}
-
-export function clusterOf(journalKey: string): string {
-  return journalKey.slice(0, -keysOf('').journal.length);
 }
 
 /**

@@ -2,7 +2,7 @@ import { FaultWarnings, SYSTEM_CLOCK, within } from '@doyen/core/internal';
 import { attempt, CLOSE } from '@doyen/core/internal/network';
 import type { ServerSocket } from '@doyen/core/websocket';
 import { JournalDeadline } from '../replicated/runtime/journal-deadline.ts';
-import { RESTARTING } from '../transport/room-protocol.ts';
+import { DELETED, RESTARTING } from '../transport/room-protocol.ts';
 import { ChangeReporter } from './changes.ts';
 import { joinAsMember, type Member, type MemberListener } from './member.ts';
 import { NO_ROOM, reporterOf } from './options.ts';
@@ -14,7 +14,7 @@ import {
   selectForMemoryEviction,
   selectForQuotaEviction,
 } from './shares.ts';
-import type { AnyOptions, RoomChange, RoomErrorContext } from './types.ts';
+import type { AnyOptions, DeleteOptions, RoomChange, RoomErrorContext } from './types.ts';
 import {
   applyOriginPolicy,
   originError,
@@ -150,7 +150,7 @@ export class RoomSupervisor {
   }
 
   /** Resolves to `false`, and deletes nothing, if another instance has the room. */
-  deleteRoom(): Promise<boolean> {
+  deleteRoom(options: DeleteOptions): Promise<boolean> {
     this.removeMembers(undefined);
     const drained = this.#changes?.drain();
 
@@ -161,7 +161,7 @@ export class RoomSupervisor {
         await drained;
 
         const ownership = await this.#reacquire();
-        await ownership?.erase();
+        await ownership?.erase(options);
         return ownership !== null;
       } finally {
         await this.#release();
@@ -260,6 +260,13 @@ export class RoomSupervisor {
     };
 
     try {
+      if (await ownership.isDeleted()) {
+        this.#warn(Object.assign(new Error(STAYS_DELETED), { code: 'removed' }));
+        for (const each of this.#visitorsAt('admitted')) each.close(CLOSE.removed, DELETED);
+        await this.#release();
+        return null;
+      }
+
       const schedule = this.#scheduler?.schedule;
       return await joinAsMember(cluster, ownership.store, this.#options, listener, schedule);
     } catch (error) {
@@ -349,6 +356,8 @@ export class RoomSupervisor {
   }
 }
 
+const STAYS_DELETED =
+  'A page has tried to enter a deleted room, which stays closed. Give a new room a new name. To open this one again, call deleteRoom(roomId, { refill: true }), which lets pages restore their copies.';
 const FAILED = "the room failed: see the server's log";
 /** How long an empty room stays open. It is long enough for a page to reload. */
 const IDLE_MS = 5000;

@@ -84,3 +84,13 @@ export interface BaseServerOptions<State, A extends Actions<State>>
 }
 
 export type AnyOptions = BaseServerOptions<object, Actions<object>>;
+
+/** Options for `deleteRoom()`. */
+export interface DeleteOptions {
+  /**
+   * Lets pages open the room again, even if it was deleted earlier. The next visitor's copy then
+   * restores it.
+   * @defaultValue false
+   */
+  readonly refill?: boolean;
+}

@@ -7,7 +7,7 @@ import { afterAll, expect, type TestContext, test, vi } from 'vitest';
 import { startPostgres } from '../../../../test-support/brokers/postgres.mjs';
 import { filesIn, NEWER } from '../../../../test-support/formats/newer.ts';
 import { createRoomServer, importRooms, roomIdOf } from '../../src/node/index.ts';
-import { keysOf } from '../../src/node/saved-room.ts';
+import { keysOf } from '../../src/server/keys.ts';
 import { actions, createFolder, SOON, visitorsOf } from '../server/site.ts';
 
 const ROOM = roomIdOf('list');
