@@ -57,4 +57,17 @@ export function isOriginAllowed(
 /** Whether a URL names this machine. */
 export const isLoopback = (url: string): boolean => LOOPBACK.test(parseUrl(url)?.hostname ?? '');
 
+/** Whether a URL names this machine or one on a private network, where peers need no STUN. */
+export function isLocalNetwork(url: string): boolean {
+  const hostname = parseUrl(url)?.hostname ?? '';
+  return [LOOPBACK, PRIVATE_IPV4, PRIVATE_IPV6, PRIVATE_NAME].some((each) => each.test(hostname));
+}
+
+/** RFC 1918, link-local addresses, and 100.64.0.0/10, which Tailscale uses. */
+const PRIVATE_IPV4 =
+  /^(10\.\d+|192\.168|169\.254|172\.(1[6-9]|2\d|3[01])|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7]))\.\d+\.\d+$/;
+/** Unique local and link-local addresses. */
+const PRIVATE_IPV6 = /^\[(f[cd][\da-f]{2}|fe[89ab][\da-f]):/;
+/** Reserved suffixes, and names without a dot, as in Docker's networks. */
+const PRIVATE_NAME = /^[\w-]+$|\.(local|internal|home\.arpa|test)\.?$/;
 const LOOPBACK = /^((.+\.)?localhost\.?|127(\.\d+){3}|0\.0\.0\.0|\[::1?\])$/;

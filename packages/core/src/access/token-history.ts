@@ -12,6 +12,10 @@ export class TokenHistory {
     this.#latest = token;
   }
 
+  get latest(): string | undefined {
+    return this.#latest;
+  }
+
   /** What to append to the message when two attempts in a row have been denied. */
   get denialHint(): string {
     return this.#isRepeat

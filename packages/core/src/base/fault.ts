@@ -85,8 +85,8 @@
  * - `peer-unreachable`: a peer is in the room, but no WebRTC link comes up. The message names the
  *   cause, such as a missing TURN server.
  * - `ice-servers-failed`: the source of STUN and TURN servers failed and is retried, TURN rejected
- *   its credentials, or `iceTransportPolicy: 'relay'` got no TURN server. Check the source of the
- *   list.
+ *   its credentials, `iceTransportPolicy: 'relay'` got no TURN server, or a public signaling server
+ *   names none. Check the source of the list.
  *
  * Third-party transports prefix their own codes with their name, as in `mqtt:broker-unreachable`.
  */

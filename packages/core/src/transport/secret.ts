@@ -15,18 +15,31 @@ export function createSecret(): string {
 }
 
 /**
+ * Reads a `secret` option, and returns `undefined` for `'none'`. There is no exception for
+ * localhost, because a proxy makes every deployment look like it.
+ *
+ * @throws TypeError if it is missing, or like {@link checkSecret}.
+ */
+export function readSecret(secret: unknown, operation: string): string | undefined {
+  if (secret === 'none') return undefined;
+  // A failed lookup and `a && b` produce these values, so none of them may open a cluster.
+  if (!secret) {
+    throw new TypeError(
+      `${operation}: secret is ${formatValue(secret)}, but anyone could join without one. Pass a result of createSecret() that only the members get, or secretFromUrl() to invite them by link. Pass secret: 'none' if the cluster is public, or your server checks who enters it. That also keeps an existing cluster and its data, whereas adding a secret starts an empty one.`,
+    );
+  }
+
+  checkSecret(secret, operation);
+  return secret as string;
+}
+
+/**
  * Rejects secrets that look hand-picked, which the signaling server could brute-force. Error
  * messages never include the secret.
  *
  * @throws TypeError if the secret is not a string, or RangeError if it is malformed or guessable.
  */
 export function checkSecret(secret: unknown, operation: string): void {
-  if (secret === undefined) {
-    throw new TypeError(
-      `${operation}: secret is undefined. Pass the result of createSecret(), or omit the option to let anyone join.`,
-    );
-  }
-
   const expected = `${operation}: secret must be 32 random bytes from createSecret()`;
   if (typeof secret !== 'string') throw new TypeError(`${expected}, got ${formatValue(secret)}`);
   if (secret.length !== SECRET_LENGTH || !/^[\w-]+$/.test(secret)) {

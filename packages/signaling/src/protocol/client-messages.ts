@@ -18,6 +18,7 @@ const clientMessage = v.variant('type', [
   v.object({
     type: v.literal('hello'),
     token,
+    needsAuthorize: v.exactOptional(v.literal(true)),
     resume: v.exactOptional(id),
     meta: v.exactOptional(shortMeta),
   }),

@@ -16,6 +16,7 @@ const REFUSALS = {
   malformed: CLOSE.malformed,
   unauthorized: CLOSE.unauthorized,
   removed: CLOSE.unauthorized,
+  'no authorize': CLOSE.unauthorized,
   'no hello': CLOSE.timeout,
   'too many sockets of this address': CLOSE.rateLimited,
   'too many sockets of this user': CLOSE.rateLimited,

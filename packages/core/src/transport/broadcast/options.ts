@@ -7,7 +7,7 @@ import {
   type Rules,
 } from '../../base/validation.ts';
 import type { Locks } from '../../platform/locks.ts';
-import { checkSecret } from '../secret.ts';
+import { readSecret } from '../secret.ts';
 
 /** Options for `broadcastChannel()`. */
 export interface BroadcastChannelOptions {
@@ -22,6 +22,7 @@ export interface BroadcastChannelOptions {
    * other transports has the secret, as in a worker that joins its page's WebRTC room. It is no
    * defense against other scripts of the origin. The tabs of a `joinRoom()` with a `user` link only
    * to each other, so add a `broadcastChannel()` for such a worker in `wrapTransport`.
+   * @defaultValue `'none'`
    */
   readonly secret?: string;
   /**
@@ -41,8 +42,14 @@ export type ResolvedOptions = BroadcastChannelOptions &
 /** Applies defaults. @throws TypeError or RangeError if an option is unknown or invalid. */
 export function resolveOptions(options: BroadcastChannelOptions): ResolvedOptions {
   checkOptions(RULES, options, 'broadcastChannel()');
-  if ('secret' in options) checkSecret(options.secret, 'broadcastChannel()');
-  return { ...options, name: options.name ?? 'doyen', maxLinks: options.maxLinks ?? MAX_LINKS };
+  const { secret: given, ...others } = options;
+  const secret = 'secret' in options ? readSecret(given, 'broadcastChannel()') : undefined;
+  return {
+    ...others,
+    ...(secret && { secret }),
+    name: options.name ?? 'doyen',
+    maxLinks: options.maxLinks ?? MAX_LINKS,
+  };
 }
 
 const RULES: Rules<BroadcastChannelOptions> = {
