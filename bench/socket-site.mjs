@@ -42,6 +42,6 @@ export async function startSocketSite() {
 
 /** Starts a cluster's relay member. It is not a candidate, so a tab always leads. */
 function listen(cluster) {
-  const transport = websocket();
+  const transport = websocket({ secret: 'none' });
   return { transport, node: join({ cluster, transport, candidate: false }) };
 }

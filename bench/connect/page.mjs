@@ -7,7 +7,7 @@ import { webrtc } from '@doyen/webrtc';
 import { Peer } from 'peerjs';
 
 async function startService(id, { room }) {
-  const transport = webrtc({ signaling: `ws://${location.host}/v1` });
+  const transport = webrtc({ signaling: `ws://${location.host}/v1`, secret: 'none' });
   const node = await join({ cluster: room, id, transport });
   const api = service(node, 'bench', () => ({ who: () => id }), { idempotent: ['who'] });
   // A guest whose link is slow elects itself for a while. Its own answers do not count.
@@ -19,6 +19,7 @@ async function startRoom(id, { room: cluster }) {
   const room = await joinRoom({
     cluster,
     signaling: `ws://${location.host}/v1`,
+    secret: 'none',
     initial: [],
     actions: { enter: (names, name) => void names.push(name) },
   });

@@ -26,7 +26,7 @@ function elect(ownId, otherIds) {
 }
 
 async function startDoyen() {
-  const transport = webrtc({ signaling: `ws://${location.host}/v1` });
+  const transport = webrtc({ signaling: `ws://${location.host}/v1`, secret: 'none' });
   const node = await join({ cluster: query.room, transport });
 
   node.leadership.lead(async ({ signal }) => {

@@ -16,7 +16,7 @@ let votes = 0;
 
 const commands = {
   async listen() {
-    listener = websocket();
+    listener = websocket({ secret: 'none' });
     const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
     server.on('connection', (socket) => listener.accept(socket));
     await once(server, 'listening');
@@ -28,7 +28,7 @@ const commands = {
     node = await join({
       cluster: 'bench',
       id,
-      transport: listener ?? websocket({ url, WebSocket }),
+      transport: listener ?? websocket({ url, secret: 'none', WebSocket }),
       candidate: listener !== undefined,
     });
     await until(() => node.members.length === ids.length && node.leadership.current);

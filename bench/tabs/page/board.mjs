@@ -13,6 +13,7 @@ async function openRoom() {
   const room = await joinRoom({
     cluster,
     signaling,
+    secret: 'none',
     initial: { cards: {} },
     actions: CARD_ACTIONS,
   });

@@ -15,7 +15,7 @@ const feed = shared(
       emitOnTopic = run.emit;
     });
   },
-  OPTIONS,
+  { keyed: false, ...OPTIONS },
 );
 feed.listen((event) => onEvent(event));
 const subscribed = new Promise((onGap) => {

@@ -9,7 +9,7 @@ const listener = (event) => onEvent(event);
 const SETUPS = {
   socket: (url, cursor) => connect(`${url}?after=${cursor}`, listener),
   emit(url) {
-    const resource = shared(url, (run) => connect(url, run.emit, run));
+    const resource = shared(url, (run) => connect(url, run.emit, run), { keyed: false });
     resource.listen(listener);
     return untilReady(resource);
   },
@@ -41,7 +41,7 @@ globalThis.bench = {
 function follow(url, cursor, options) {
   const open = (run) =>
     connect(`${url}?after=${run.after ?? ''}`, (event) => run.emit(event, event.seq), run);
-  const feed = sharedFeed(url, open, options);
+  const feed = sharedFeed(url, open, { keyed: false, ...options });
 
   feed.listen(listener, { onGap: () => cursor });
   return untilReady(feed);

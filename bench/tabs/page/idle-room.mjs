@@ -18,7 +18,7 @@ globalThis.bench = {
   counts,
   linkCount: () => connections.filter((each) => each.connectionState === 'connected').length,
   async room() {
-    await joinRoom({ cluster: 'idle', signaling, initial: {}, actions: {} });
+    await joinRoom({ cluster: 'idle', signaling, secret: 'none', initial: {}, actions: {} });
   },
   /** Starts a bare link. Returns its offer, or its answer to `offer`. */
   async describe(offer) {

@@ -14,7 +14,7 @@ globalThis.bench = {
   },
   async resources() {
     for (let count = 0; count < 10; count += 1) {
-      const resource = shared(`idle-${count}`, () => ({ ping: () => undefined }));
+      const resource = shared(`idle-${count}`, () => ({ ping: () => undefined }), { keyed: false });
       resource.subscribe(() => undefined);
       await resource.api.ping();
     }
@@ -27,13 +27,19 @@ globalThis.bench = {
         draft.visits += 1;
       },
     };
-    const room = await joinRoom({ cluster: 'idle', signaling, initial: { visits: 0 }, actions });
+    const room = await joinRoom({
+      cluster: 'idle',
+      signaling,
+      secret: 'none',
+      initial: { visits: 0 },
+      actions,
+    });
     await room.actions.visit();
   },
 };
 
 function listenTo(length) {
-  const { listen } = shared('topics', ({ onTopic }) => onTopic(() => undefined));
+  const { listen } = shared('topics', ({ onTopic }) => onTopic(() => undefined), { keyed: false });
   const subscribe = (_, index) =>
     new Promise((onGap) => listen(() => undefined, { topic: `room ${index}`, onGap }));
   return Promise.all(Array.from({ length }, subscribe));

@@ -7,7 +7,7 @@ const methods = { echo: (value) => value };
 const apis = new Map();
 
 function define(name, factory) {
-  const resource = shared(name, factory, { idempotent: ['echo'] });
+  const resource = shared(name, factory, { keyed: false, idempotent: ['echo'] });
   resource.subscribe(() => undefined);
   return resource.api;
 }

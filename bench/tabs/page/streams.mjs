@@ -1,19 +1,23 @@
 import { eventStream, shared } from '@doyen/core/shared';
 
-const numbers = shared('numbers', () => {
-  const channel = new BroadcastChannel('numbers');
-  return {
-    broadcast(count) {
-      for (let seq = 1; seq <= count; seq += 1) channel.postMessage({ seq });
-    },
-    read: (count) =>
-      eventStream((emit, _fail, end) => {
-        for (let seq = 1; seq <= count; seq += 1) emit({ seq });
-        end();
-        return () => undefined;
-      }),
-  };
-});
+const numbers = shared(
+  'numbers',
+  () => {
+    const channel = new BroadcastChannel('numbers');
+    return {
+      broadcast(count) {
+        for (let seq = 1; seq <= count; seq += 1) channel.postMessage({ seq });
+      },
+      read: (count) =>
+        eventStream((emit, _fail, end) => {
+          for (let seq = 1; seq <= count; seq += 1) emit({ seq });
+          end();
+          return () => undefined;
+        }),
+    };
+  },
+  { keyed: false },
+);
 
 /** Returns how many items arrived in order, and the error if the stream failed. */
 async function drain(stream, count) {

@@ -53,10 +53,14 @@ test('H21e: a component without onGap gets new events and their cursors', async 
 });
 
 test("H21l: a finished stream calls the latest render's onEnd once", async () => {
-  const answer = sharedFeed('answer', ({ emit, end }: FeedContext<string>) => {
-    emit('Yes', 1);
-    end();
-  });
+  const answer = sharedFeed(
+    'answer',
+    ({ emit, end }: FeedContext<string>) => {
+      emit('Yes', 1);
+      end();
+    },
+    { keyed: false },
+  );
   const heard: string[] = [];
   const { rerender } = renderHook(
     (label: string) =>

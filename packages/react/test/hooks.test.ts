@@ -175,12 +175,15 @@ describe('useListen()', () => {
   });
 
   const rooms = new Map<string, (text: string) => void>();
-  const chat = shared('chat', ({ onTopic }: SharedContext<undefined, string>) =>
-    onTopic(({ topic, emit, signal }) => {
-      if (topic === 'secret') throw new Error('Forbidden');
-      rooms.set(topic, emit);
-      signal.onabort = () => rooms.delete(topic);
-    }),
+  const chat = shared(
+    'chat',
+    ({ onTopic }: SharedContext<undefined, string>) =>
+      onTopic(({ topic, emit, signal }) => {
+        if (topic === 'secret') throw new Error('Forbidden');
+        rooms.set(topic, emit);
+        signal.onabort = () => rooms.delete(topic);
+      }),
+    { keyed: false },
   );
 
   test("H20: follows the topic, and keeps the old one's events from the new one's listener", async () => {

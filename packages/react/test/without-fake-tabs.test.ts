@@ -7,7 +7,7 @@ import { expect, test, vi } from 'vitest';
 
 test('H1a: listening in jsdom warns once, unless fakeTabs() is active', async () => {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
-  const orders = sharedFeed('orders', () => undefined);
+  const orders = sharedFeed('orders', () => undefined, { keyed: false });
   const mount = () => renderHook(() => useListen(orders, vi.fn())).unmount();
 
   const tabs = fakeTabs();
@@ -16,6 +16,6 @@ test('H1a: listening in jsdom warns once, unless fakeTabs() is active', async ()
   expect(warn).not.toHaveBeenCalled();
 
   mount();
-  shared('chat', () => undefined).listen(vi.fn());
+  shared('chat', () => undefined, { keyed: false }).listen(vi.fn());
   expect(warn.mock.calls).toEqual([[expect.stringMatching(/listen\(\).+fakeTabs\(\)/)]]);
 });

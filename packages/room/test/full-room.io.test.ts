@@ -34,7 +34,7 @@ function browser() {
 test('W20: a plain node fails', async () => {
   const { open, network } = await roomForOne();
   await open();
-  const node = await join({ cluster: 'full', transport: webrtc(network) });
+  const node = await join({ cluster: 'full', transport: webrtc({ secret: 'none', ...network }) });
   onTestFinished(() => node.leave());
   await expect(node.ready()).rejects.toMatchObject(FULL);
 });

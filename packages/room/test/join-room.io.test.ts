@@ -89,7 +89,14 @@ test.each([
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
   const { wrapTransport: _memory, persist: _persist, ...options } = counter();
-  await joinRoom({ ...options, signaling: url, rtc: UNUSED_RTC, WebSocket, ...given });
+  await joinRoom({
+    secret: 'none',
+    ...options,
+    signaling: url,
+    rtc: UNUSED_RTC,
+    WebSocket,
+    ...given,
+  });
   expect(warn.mock.calls).toEqual(Array(count).fill([expect.stringContaining('not saved')]));
 });
 

@@ -22,6 +22,7 @@ async function returningDevice(first: Options = {}) {
   });
   const open = async (options: Options = {}) => {
     const room = await joinRoom({
+      secret: 'none',
       ...{ cluster: 'list', signaling: 'ws://127.0.0.1:9/v1', id: 'phone', store },
       ...{ initial: [] as string[], actions, wrapTransport: silent, ...options },
     });

@@ -76,7 +76,7 @@ describe('options', () => {
     const own = platform.WebSocket;
     platform.WebSocket = undefined;
     try {
-      const transport = webrtc({ signaling, ...options });
+      const transport = webrtc({ secret: 'none', signaling, ...options });
       const { signal } = new AbortController();
       const start = () =>
         transport.start(new Recorder(), { cluster: 'c', id: 'a', instance: 'a', signal });

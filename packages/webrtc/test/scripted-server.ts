@@ -23,7 +23,7 @@ export async function startScripted(options: Partial<WebRtcOptions> = {}) {
   }
   const rtc = { RTCPeerConnection, RTCSessionDescription: Object, RTCIceCandidate: Object };
   const signaling = 'wss://signal.example/v1';
-  const transport = webrtc({ signaling, rtc, WebSocket: FakeSocket, ...options });
+  const transport = webrtc({ secret: 'none', signaling, rtc, WebSocket: FakeSocket, ...options });
   const recorder = new Recorder();
   const { signal } = new AbortController();
   transport.start(recorder, { cluster: 'room', id: 'self', instance: 'self', signal });

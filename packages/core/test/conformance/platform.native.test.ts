@@ -24,9 +24,10 @@ async function connect(hostTransport: Transport, guestTransport: Transport) {
 it('runs one core over any transport, and needs signaling only for discovery', async () => {
   const signaling = createSignalingServer();
   const { url } = await signaling.listen({ port: 0 });
-  const dataChannels = () => webrtc({ signaling: url, rtc, WebSocket, iceServers: [] });
+  const dataChannels = () =>
+    webrtc({ signaling: url, secret: 'none', rtc, WebSocket, iceServers: [] });
   // Edge workers have no WebRTC and join this way.
-  const edge = websocket();
+  const edge = websocket({ secret: 'none' });
   const sockets = new WebSocketServer({ port: 0, host: '127.0.0.1' });
   sockets.on('connection', (socket) => edge.accept(socket));
   onTestFinished(() => sockets.close());
@@ -36,7 +37,7 @@ it('runs one core over any transport, and needs signaling only for discovery', a
   const rooms = await Promise.all([
     connect(memory(), memory()),
     connect(broadcastChannel(), broadcastChannel()),
-    connect(edge, websocket({ url: edgeUrl, WebSocket })),
+    connect(edge, websocket({ url: edgeUrl, secret: 'none', WebSocket })),
     connect(dataChannels(), dataChannels()),
   ]);
   await Promise.all(rooms.map((room) => room.ping()));

@@ -36,10 +36,13 @@ afterEach(async () => {
 
 async function nodeSite(options: GuardOptions, act: Act): Promise<Site> {
   const failures: unknown[] = [];
-  const guard = nodeGuard(options, async (_request, response, guarded: Guarded | null) => {
-    const body = guarded ? new TextDecoder().decode(guarded.body) : '';
-    response.end(await act(body, guarded !== null));
-  });
+  const guard = nodeGuard(
+    { authorize: () => true, ...options },
+    async (_request, response, guarded: Guarded | null) => {
+      const body = guarded ? new TextDecoder().decode(guarded.body) : '';
+      response.end(await act(body, guarded !== null));
+    },
+  );
   const server = createServer((request, response) => {
     guard(request, response).catch((error) => failures.push(error));
   });
@@ -49,7 +52,7 @@ async function nodeSite(options: GuardOptions, act: Act): Promise<Site> {
 
 async function fetchSite(options: GuardOptions, act: Act): Promise<Site> {
   const failures: unknown[] = [];
-  const guard = fetchGuard(options, async (request, guarded) => {
+  const guard = fetchGuard({ authorize: () => true, ...options }, async (request, guarded) => {
     const body = guarded ? await request.text() : '';
     return new Response(await act(body, guarded !== null));
   });
@@ -357,11 +360,14 @@ describe('nodeGuard', () => {
     closing.push(async () => void vi.useRealTimers());
     const { promise: isAnswering, resolve: answering } = withResolvers<void>();
     const fence = memoryFence();
-    const guard = nodeGuard({ fence }, async (_request, response: ServerResponse) => {
-      response.end(new Uint8Array(2 ** 26));
-      answering();
-      await finished(response).catch(() => undefined);
-    });
+    const guard = nodeGuard(
+      { fence, authorize: () => true },
+      async (_request, response: ServerResponse) => {
+        response.end(new Uint8Array(2 ** 26));
+        answering();
+        await finished(response).catch(() => undefined);
+      },
+    );
     const url = await listen(createServer(guard));
     const lazy = connect(Number(new globalThis.URL(url).port), '127.0.0.1');
     lazy
@@ -402,7 +408,7 @@ describe('nodeGuard', () => {
   it('preserves a response that the handler started before throwing', async () => {
     const failure = new Error('later');
     const guard = nodeGuard(
-      { fence: memoryFence() },
+      { fence: memoryFence(), authorize: () => true },
       async (_request: IncomingMessage, response: ServerResponse) => {
         response.writeHead(202).end('begun');
         throw failure;

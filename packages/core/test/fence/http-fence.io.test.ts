@@ -28,7 +28,7 @@ describe('X3: httpFence against fetchGuard', () => {
     suite: { describe, it },
     setup() {
       const texts: string[] = [];
-      const fetch = fetchGuard({ fence: memoryFence() }, async (request) => {
+      const fetch = fetchGuard({ fence: memoryFence(), authorize: () => true }, async (request) => {
         texts.push(await request.text());
         return new Response(null, { status: request.url === URL ? 200 : 500 });
       });

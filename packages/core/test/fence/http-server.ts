@@ -11,7 +11,7 @@ const list = join(folder, 'list');
 const fence = storeFence({ store: fileStore(join(folder, 'mark')) });
 
 const server = createServer(
-  nodeGuard({ fence }, async ({ url }, response, guarded) => {
+  nodeGuard({ fence, authorize: () => true }, async ({ url }, response, guarded) => {
     if (guarded) await append(`${new TextDecoder().decode(guarded.body)}\n`);
     response.statusCode = url === '/fails' ? 500 : 200;
     response.end(guarded ? '' : await readFile(list, 'utf8').catch(() => ''));

@@ -61,7 +61,7 @@ describe('fence arguments', () => {
     ],
     [
       'non-numeric maxBodyBytes',
-      () => fetchGuard({ fence, maxBodyBytes: '1' as never }, handler),
+      () => fetchGuard({ fence, authorize: () => true, maxBodyBytes: '1' as never }, handler),
       'maxBodyBytes must be 0 or more, got "1"',
     ],
     [
@@ -71,12 +71,12 @@ describe('fence arguments', () => {
     ],
     [
       'missing fetchGuard handler',
-      () => fetchGuard({ fence }, undefined as never),
+      () => fetchGuard({ fence, authorize: () => true }, undefined as never),
       'handler must be a function, got undefined',
     ],
     [
       'invalid nodeGuard handler',
-      () => nodeGuard({ fence }, 'GET' as never),
+      () => nodeGuard({ fence, authorize: () => true }, 'GET' as never),
       'handler must be a function, got "GET"',
     ],
   ])(

@@ -60,11 +60,14 @@ it("a fence accepts a term's token", () => {
 it('nodeGuard() returns a node:http request listener', () => {
   const serve = () =>
     createServer(
-      nodeGuard({ fence: memoryFence() }, async (request, response, guarded) => {
-        expectTypeOf(request.url).toEqualTypeOf<string | undefined>();
-        response.statusCode = guarded ? 201 : 200;
-        response.end(guarded?.body);
-      }),
+      nodeGuard(
+        { fence: memoryFence(), authorize: () => true },
+        async (request, response, guarded) => {
+          expectTypeOf(request.url).toEqualTypeOf<string | undefined>();
+          response.statusCode = guarded ? 201 : 200;
+          response.end(guarded?.body);
+        },
+      ),
     );
   expectTypeOf(serve).toBeFunction();
 });

@@ -40,7 +40,9 @@ it('J5: the sleep() of a shared resource ends when the resource closes', async (
     log.push('slept');
     sleep(Infinity).catch(() => log.push('closed'));
   };
-  const unsubscribe = shared('sleeper', factory, { idleTimeoutMs: 0 }).subscribe(() => undefined);
+  const unsubscribe = shared('sleeper', factory, { keyed: false, idleTimeoutMs: 0 }).subscribe(
+    () => undefined,
+  );
   await expect.poll(() => log).toEqual(['slept']);
   unsubscribe();
   await expect.poll(() => log).toEqual(['slept', 'closed']);

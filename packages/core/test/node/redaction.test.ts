@@ -29,7 +29,7 @@ test("W18: websocket() omits the query from its URL and from the browser's error
     }
   }
   const url = 'ws://app.example/hub?auth=Bearer hidden';
-  const transport = websocket({ url, WebSocket: Blocked as never });
+  const transport = websocket({ url, secret: 'none', WebSocket: Blocked as never });
   const recorder = new Recorder();
   const { signal } = new AbortController();
   transport.start(recorder, { cluster: 'c', id: 'a', instance: 'a', signal });
@@ -53,7 +53,12 @@ test.each([
       throw new SyntaxError(describe(url));
     }
   }
-  const transport = websocket({ url, protocols: 'Bearer hidden', WebSocket: Blocked });
+  const transport = websocket({
+    url,
+    secret: 'none',
+    protocols: 'Bearer hidden',
+    WebSocket: Blocked,
+  });
   const recorder = new Recorder();
   const { signal } = new AbortController();
   transport.start(recorder, { cluster: 'c', id: 'a', instance: 'a', signal });

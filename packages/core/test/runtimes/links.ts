@@ -18,11 +18,11 @@ export function testLinks(
   listen: (accept: WebSocketTransport['accept'], handlers: object) => Promise<Server> | Server,
 ): Promise<Result[]> {
   const setup = async () => {
-    const listener = websocket();
+    const listener = websocket({ secret: 'none' });
     const server = await listen((socket) => listener.accept(socket), listener.handlers);
     const { url, WebSocket } = server;
     const ends = [listener];
-    const dialer = () => websocket({ url, ...(WebSocket && { WebSocket }) });
+    const dialer = () => websocket({ secret: 'none', url, ...(WebSocket && { WebSocket }) });
     return { server, transport: () => ends.shift() ?? dialer() };
   };
   const capabilities = { maxBytes: 16 * 1024 * 1024, quietMs: 100 };

@@ -11,11 +11,15 @@ let lastId = 0;
 async function setUp() {
   const time = fakeTabsAndTime();
   const runs: SharedContext<undefined, unknown>[] = [];
-  const feed = shared(`events-${++lastId}`, async (context: SharedContext) => {
-    context.emit(`hello ${runs.push(context)}`);
-    await context.sleep(200);
-    return { run: () => runs.indexOf(context) + 1, watch: emitOne, never: () => NEVER };
-  });
+  const feed = shared(
+    `events-${++lastId}`,
+    async (context: SharedContext) => {
+      context.emit(`hello ${runs.push(context)}`);
+      await context.sleep(200);
+      return { run: () => runs.indexOf(context) + 1, watch: emitOne, never: () => NEVER };
+    },
+    { keyed: false },
+  );
   const page = time.tabs.open();
   const leader = await time.finish(page.use(feed));
   const heard: unknown[] = [];
@@ -47,10 +51,14 @@ describe('listen()', () => {
   it('H1: opens the resource, and keeps it open until it is stopped', async () => {
     const { pass } = fakeTabsAndTime();
     const log: unknown[] = [];
-    const feed = shared(`events-${++lastId}`, ({ emit }) => {
-      emit('first');
-      return () => log.push('closed');
-    });
+    const feed = shared(
+      `events-${++lastId}`,
+      ({ emit }) => {
+        emit('first');
+        return () => log.push('closed');
+      },
+      { keyed: false },
+    );
     const stop = feed.listen((event) => log.push(event));
     await pass(60_000);
     stop();

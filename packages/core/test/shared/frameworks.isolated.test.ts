@@ -35,7 +35,7 @@ const price = shared(
     publish(previous + 10);
     return { buy: (amount: number) => publish(100 + amount) };
   },
-  { initial: 0, idleTimeoutMs: 10 },
+  { keyed: false, initial: 0, idleTimeoutMs: 10 },
 );
 
 test.each(Object.entries(FRAMEWORKS))(

@@ -36,9 +36,9 @@ it('H11: state() does not share its initial value either', async () => {
 });
 
 it('H11: an initial value that cannot be cloned is rejected', () => {
-  expect(() => shared('callback', () => undefined, { initial: { onTick: () => 1 } })).toThrow(
-    /shared\(\): .*initial\.onTick/,
-  );
+  expect(() =>
+    shared('callback', () => undefined, { keyed: false, initial: { onTick: () => 1 } }),
+  ).toThrow(/shared\(\): .*initial\.onTick/);
 });
 
 it('H11: no error, warning or debug line contains a key', async () => {
@@ -58,10 +58,14 @@ it('H11: no error, warning or debug line contains a key', async () => {
 it.each([0, 5000])('H1: a returned function cleans up once (factory takes %i ms)', async (ms) => {
   const { pass } = fakeTabsAndTime();
   const cleanUp = vi.fn();
-  const job = shared(`job-${ms}`, async () => {
-    await new Promise((resolve) => setTimeout(resolve, ms));
-    return cleanUp;
-  });
+  const job = shared(
+    `job-${ms}`,
+    async () => {
+      await new Promise((resolve) => setTimeout(resolve, ms));
+      return cleanUp;
+    },
+    { keyed: false },
+  );
   const unsubscribe = job.subscribe(() => undefined);
   await pass(2000);
   expect(cleanUp).not.toHaveBeenCalled();
@@ -72,11 +76,15 @@ it.each([0, 5000])('H1: a returned function cleans up once (factory takes %i ms)
 
 function countOpenings(name: string) {
   const log: string[] = [];
-  const db = shared(name, ({ signal }) => {
-    log.push('open');
-    signal.onabort = () => log.push('close');
-    return { query: () => 1, watch: () => emitOne() };
-  });
+  const db = shared(
+    name,
+    ({ signal }) => {
+      log.push('open');
+      signal.onabort = () => log.push('close');
+      return { query: () => 1, watch: () => emitOne() };
+    },
+    { keyed: false },
+  );
   return { db, log };
 }
 

@@ -15,11 +15,15 @@ async function setUp() {
   const name = `preferred-${++lastId}`;
   const runs: number[] = [];
   const server = { onOpen: (): void => undefined, drop: (): void => undefined };
-  const feed = shared(name, (context: SharedContext) => {
-    runs.push(context.epoch);
-    server.drop = () => context.fail(new Error('Offline'));
-    server.onOpen();
-  });
+  const feed = shared(
+    name,
+    (context: SharedContext) => {
+      runs.push(context.epoch);
+      server.drop = () => context.fail(new Error('Offline'));
+      server.onOpen();
+    },
+    { keyed: false },
+  );
   const tab = await finish(tabs.open().use(feed));
   async function startWorker() {
     vi.stubGlobal('SharedWorkerGlobalScope', class {});

@@ -8,12 +8,16 @@ async function setUp() {
   const server = { isDown: false };
   const runs: SharedContext[] = [];
   const log: string[] = [];
-  const feed = shared(crypto.randomUUID(), async (context: SharedContext) => {
-    runs.push(context);
-    await context.sleep(1000);
-    if (server.isDown) return context.fail(new Error('Refused'));
-    log.push('up');
-  });
+  const feed = shared(
+    crypto.randomUUID(),
+    async (context: SharedContext) => {
+      runs.push(context);
+      await context.sleep(1000);
+      if (server.isDown) return context.fail(new Error('Refused'));
+      log.push('up');
+    },
+    { keyed: false },
+  );
   const page = time.tabs.open();
   const using = page.use(feed);
   await time.pass(500);

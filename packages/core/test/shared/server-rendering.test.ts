@@ -3,7 +3,7 @@ import { shared } from '../../src/features/shared/index.ts';
 
 it('H1: a server renders the initial value, runs nothing, and rejects calls with a remedy', async () => {
   const factory = vi.fn(() => ({ ping: () => 'pong' }));
-  const resource = shared('server', factory, { initial: 7 });
+  const resource = shared('server', factory, { keyed: false, initial: 7 });
   const seen: unknown[] = [];
   resource.subscribe((snapshot) => seen.push(snapshot))();
   expect(seen).toMatchObject([{ status: 'connecting', value: 7, isLeader: false }]);
@@ -20,7 +20,7 @@ it('H1a: listening on a server logs nothing, even with a polyfilled document', (
   onTestFinished(() => warn.mockRestore());
   vi.stubGlobal('document', {});
 
-  shared('silent', () => undefined).listen(vi.fn());
+  shared('silent', () => undefined, { keyed: false }).listen(vi.fn());
 
   expect(warn).not.toHaveBeenCalled();
 });

@@ -32,7 +32,9 @@ it('infers the value, the methods and the call context', () => {
     size = 1;
     get = (key: string) => key;
   }
-  expectTypeOf(shared('class', () => new Store()).api.get).returns.toEqualTypeOf<Promise<string>>();
+  expectTypeOf(shared('class', () => new Store(), { keyed: false }).api.get).returns.toEqualTypeOf<
+    Promise<string>
+  >();
 });
 
 it("infers through a worker's factory", () => {
@@ -40,11 +42,11 @@ it("infers through a worker's factory", () => {
     count: () => previous.length,
   }));
   const worker = inWorker<typeof factory>(() => new Worker(''));
-  const notes = shared('notes', worker, { initial: [], idempotent: ['count'] });
+  const notes = shared('notes', worker, { keyed: false, initial: [], idempotent: ['count'] });
   expectTypeOf(notes.api.count).returns.toEqualTypeOf<Promise<number>>();
   expectTypeOf(notes.getSnapshot().value).toEqualTypeOf<string[]>();
   // @ts-expect-error `initial` is missing.
-  shared('notes', worker, { version: 1 });
+  shared('notes', worker, { keyed: false, version: 1 });
 });
 
 it('infers the events from the context, also through a worker', () => {
@@ -53,31 +55,35 @@ it('infers the events from the context, also through a worker', () => {
     () => new Worker(''),
   );
   for (const feed of [
-    shared('feed', expose(factory)),
+    shared('feed', expose(factory), { keyed: false }),
     shared('worker', worker, { keyed: true })('a'),
   ])
     expectTypeOf(feed.listen).parameter(0).parameter(0).toEqualTypeOf<{ text: string }>();
-  const untyped = shared('untyped', ({ emit }) => emit(1));
+  const untyped = shared('untyped', ({ emit }) => emit(1), { keyed: false });
   expectTypeOf(untyped.listen).parameter(0).parameter(0).toBeUnknown();
   // @ts-expect-error The event has another type.
-  shared('wrong', ({ emit }: SharedContext<undefined, string>) => emit(1));
+  shared('wrong', ({ emit }: SharedContext<undefined, string>) => emit(1), { keyed: false });
 });
 
 it('rejects common mistakes at compile time', () => {
   // @ts-expect-error There is no method `b`.
-  shared('typo', ({ key }) => ({ a: () => key }), { idempotent: ['b'] });
+  shared('typo', ({ key }) => ({ a: () => key }), { keyed: false, idempotent: ['b'] });
   // @ts-expect-error Publishing needs `initial`.
-  shared('no-initial', ({ publish }) => publish(1));
+  shared('no-initial', ({ publish }) => publish(1), { keyed: false });
   // @ts-expect-error A method takes one input.
-  shared('two-inputs', () => ({ add: (a: number, b: number) => a + b }));
+  shared('two-inputs', () => ({ add: (a: number, b: number) => a + b }), { keyed: false });
 });
 
 it('prefers an annotated context to a narrower initial value', () => {
   const list = shared('list', ({ publish }: SharedContext<string[]>) => publish(['a']), {
+    keyed: false,
     initial: [],
   });
   expectTypeOf(list.getSnapshot().value).toEqualTypeOf<string[]>();
-  const user = shared('user', (_: SharedContext<string | null>) => undefined, { initial: null });
+  const user = shared('user', (_: SharedContext<string | null>) => undefined, {
+    keyed: false,
+    initial: null,
+  });
   expectTypeOf(user.getSnapshot().value).toEqualTypeOf<string | null>();
 });
 
@@ -88,7 +94,7 @@ it('infers the value and no methods if the factory returns a cleanup function', 
       const timer = setInterval(() => publish(Date.now()));
       return () => clearInterval(timer);
     },
-    { initial: 0 },
+    { keyed: false, initial: 0 },
   );
   expectTypeOf(clock.getSnapshot().value).toEqualTypeOf<number>();
   expectTypeOf<keyof typeof clock.api & string>().toBeNever();

@@ -60,7 +60,7 @@ it('B6a: tabKey() is unsupported in Node', async () => {
 
 it('B9b: locks and sessionStorage do not make Node a browser', async () => {
   await expect(joinTabs({ cluster: 'node-locks' })).rejects.toMatchObject({ code: 'unsupported' });
-  const resource = shared('node-locks', () => ({ ping: () => 'pong' }));
+  const resource = shared('node-locks', () => ({ ping: () => 'pong' }), { keyed: false });
   onTestFinished(resource.subscribe(() => undefined));
   await expect(resource.api.ping()).rejects.toMatchObject({ code: 'unsupported' });
 });

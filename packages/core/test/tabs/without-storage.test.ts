@@ -24,7 +24,7 @@ it('B9c: a frame without storage runs its own jobs', async () => {
 });
 
 it('B9c: a frame without storage runs its own shared()', async () => {
-  const { api } = shared('frame', () => ({ ping: () => 'pong' }));
+  const { api } = shared('frame', () => ({ ping: () => 'pong' }), { keyed: false });
   onTestFinished(() => {
     registry.get('frame')?.resource('').reset();
     forgetSentinel();

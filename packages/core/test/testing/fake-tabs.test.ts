@@ -15,7 +15,7 @@ const factory = expose(({ previous, publish, signal }: SharedContext<string>) =>
 const note = shared(
   'fake-note',
   inWorker<typeof factory>(() => new Worker('note.js')),
-  { initial: '' },
+  { keyed: false, initial: '' },
 );
 
 let tabs: FakeTabs;

@@ -37,7 +37,7 @@ function wrap(inner: Transport): Transport {
 const BUILT_IN = Object.entries({
   'memory()': () => memory(),
   'broadcastChannel()': () => broadcastChannel({ locks: null }),
-  'websocket()': () => websocket(),
+  'websocket()': () => websocket({ secret: 'none' }),
   'combine()': () => combine(custom()),
   'faults()': () => faults(custom()),
 });

@@ -43,7 +43,7 @@ function dial(url: string, options: ClientOptions & { lookup?: LookupFunction } 
       super(address, options);
     }
   }
-  const transport = websocket({ url, WebSocket: Configured });
+  const transport = websocket({ url, secret: 'none', WebSocket: Configured });
   const recorder = new Recorder();
   const { signal } = new AbortController();
   transport.start(recorder, { cluster: 'orders', id: 'ada', instance: 'ada-1', signal });

@@ -40,9 +40,9 @@ async function connect(listenerId = 'listener') {
       listener.transport.accept(this.other);
     }
   }
-  const listener = { transport: websocket(), events: new Recorder() };
+  const listener = { transport: websocket({ secret: 'none' }), events: new Recorder() };
   const dialer = {
-    transport: websocket({ url: 'ws://edge.example', WebSocket: DialingSocket }),
+    transport: websocket({ url: 'ws://edge.example', secret: 'none', WebSocket: DialingSocket }),
     events: new Recorder(),
   };
   for (const [id, { transport, events }] of Object.entries({ [listenerId]: listener, dialer })) {

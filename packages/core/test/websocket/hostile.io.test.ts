@@ -101,7 +101,7 @@ describe('misbehaving sockets', () => {
         throw new Error('too late');
       },
     });
-    const transport = websocket();
+    const transport = websocket({ secret: 'none' });
     transport.accept(socket('one'));
     transport.accept(socket('two'));
     await transport.close();

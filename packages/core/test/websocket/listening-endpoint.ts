@@ -15,7 +15,7 @@ export class ListeningEndpoint {
 
   private constructor(server: WebSocketServer, options: WebSocketOptions) {
     this.server = server;
-    this.listener = websocket(options);
+    this.listener = websocket({ secret: 'none', ...options });
     server.on('connection', (socket) => {
       this.sockets.push(socket);
       this.listener.accept(socket);
@@ -33,7 +33,7 @@ export class ListeningEndpoint {
   }
 
   dialer(options: WebSocketOptions = {}): WebSocketTransport {
-    return websocket({ url: this.url, WebSocket, ...options });
+    return websocket({ secret: 'none', url: this.url, WebSocket, ...options });
   }
 
   async close(): Promise<void> {

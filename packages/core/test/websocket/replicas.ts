@@ -74,7 +74,7 @@ export class Replicas {
         connect(this, to);
       }
     }
-    const transport = websocket({ url: this.peers, WebSocket });
+    const transport = websocket({ url: this.peers, secret: 'none', WebSocket });
     const replica: Replica = { url, transport, isWorking: false, fate: 'running', pausedUntil: 0 };
     this.all.push(replica);
     void join({ cluster: 'mail', transport, detection: this.#detection }).then((node) => {

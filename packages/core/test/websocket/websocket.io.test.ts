@@ -164,7 +164,7 @@ describe('WebSocket links', () => {
 
   it('W8: a node that dials its own address gets no link to itself', async () => {
     const url = endpoint.url;
-    const transport = websocket({ url, WebSocket });
+    const transport = websocket({ url, secret: 'none', WebSocket });
     endpoint.server.removeAllListeners('connection');
     endpoint.server.on('connection', (socket) => transport.accept(socket));
     const recorder = start(transport, 'edge');
@@ -176,7 +176,7 @@ describe('WebSocket links', () => {
     const other = await ListeningEndpoint.open();
     ended.push(() => other.close());
     const recorders = [endpoint, other].map(({ server }, index) => {
-      const transport = websocket({ url: [endpoint.url, other.url], WebSocket });
+      const transport = websocket({ url: [endpoint.url, other.url], secret: 'none', WebSocket });
       server.removeAllListeners('connection');
       server.on('connection', (socket) => transport.accept(socket));
       return start(transport, `replica ${index}`);
@@ -198,7 +198,10 @@ describe('WebSocket links', () => {
     const slow = await ListeningEndpoint.open();
     ended.push(() => slow.close());
     start(endpoint.listener, 'fast');
-    const dialer = start(websocket({ url: [endpoint.url, slow.url], WebSocket }), 'ada');
+    const dialer = start(
+      websocket({ url: [endpoint.url, slow.url], secret: 'none', WebSocket }),
+      'ada',
+    );
     await dialer.until('a link', () => dialer.links.length === 1, 5000);
     expect(dialer.of('discovery')).toEqual([]);
     start(slow.listener, 'slow');
@@ -217,16 +220,16 @@ describe('WebSocket links', () => {
   });
 
   it('W8: errors name the invalid option', () => {
-    expect(() => websocket({ url: 'https://example.org' })).toThrow(
+    expect(() => websocket({ url: 'https://example.org', secret: 'none' })).toThrow(
       'url must be a ws: or wss: URL',
     );
-    expect(() => websocket({ url: [] })).toThrow('Pass the URL of every replica');
-    expect(() => websocket({ url: ['ws://a', 'b:80'] })).toThrow(
+    expect(() => websocket({ url: [], secret: 'none' })).toThrow('Pass the URL of every replica');
+    expect(() => websocket({ url: ['ws://a', 'b:80'], secret: 'none' })).toThrow(
       'url[1] must be a ws: or wss: URL',
     );
-    expect(() => websocket({ maxLinks: 0 })).toThrow('maxLinks must be');
+    expect(() => websocket({ secret: 'none', maxLinks: 0 })).toThrow('maxLinks must be');
     expect(() => websocket({ address: 'ws://a' } as never)).toThrow('unknown option "address"');
-    expect(() => websocket().accept({} as never)).toThrow(
+    expect(() => websocket({ secret: 'none' }).accept({} as never)).toThrow(
       'socket must be a WebSocket with send, close, addEventListener, got an object',
     );
   });

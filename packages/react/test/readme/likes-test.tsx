@@ -10,7 +10,7 @@ const likes = defineRoom({
   actions: { like: (draft, _, call) => draft.push(call.from.user) },
 });
 const joinLikes = (options: { cluster: string; user?: string }) =>
-  joinRoom({ ...options, ...likes, signaling: 'wss://signal.example/v1' });
+  joinRoom({ secret: 'none', ...options, ...likes, signaling: 'wss://signal.example/v1' });
 const Likes = () => <p>{useRoom('likes', joinLikes)?.preview.join()}</p>;
 
 test("shows another member's like", async () => {

@@ -13,7 +13,7 @@ export const price = shared(
     await new Promise((resolve) => socket.addEventListener('open', resolve));
     return { buy: (amount: number) => socket.send(`buy ${amount}`) };
   },
-  { initial: 0 },
+  { keyed: false, initial: 0 },
 );
 
 export function Price() {

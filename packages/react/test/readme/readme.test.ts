@@ -32,10 +32,14 @@ test('price.tsx shows why a purchase failed, until the next one', async () => {
 });
 
 test("preview.ts keeps a story's data when a control changes, but not for the next story", async () => {
-  const { api } = shared('clicks', () => {
-    let clicks = 0;
-    return { click: () => ++clicks };
-  });
+  const { api } = shared(
+    'clicks',
+    () => {
+      let clicks = 0;
+      return { click: () => ++clicks };
+    },
+    { keyed: false },
+  );
 
   // Storybook runs the hook before each render, and all cleanups when it leaves the story.
   const cleanups = [preview.beforeEach()];

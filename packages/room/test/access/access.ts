@@ -14,6 +14,7 @@ async function enter(context: TestContext, signaling: string, cluster: string, u
   const login = { token: user, script: [] as string[], faults: [] as string[] };
   const { rtc, connections } = watchedRtc();
   const room = await joinRoom({
+    secret: 'none',
     ...{ cluster, signaling, user, id: user, rtc, WebSocket, persist: false },
     token() {
       const token = login.script.shift() ?? login.token;

@@ -8,6 +8,7 @@ const app = {
     room = await joinRoom({
       cluster: 'laptop',
       signaling,
+      secret: 'none',
       initial: { count: 0 },
       actions,
       overwrite: ['add'],

@@ -118,7 +118,7 @@ test("D33: the server's log names the user whose message it has dropped", async 
 });
 
 test('D7c: visitors who never read share one limit, and one who reads is still served', async (context) => {
-  const transport = websocket();
+  const transport = websocket({ secret: 'none' });
   const peers: string[] = [];
   const handler = { linkUp: (peer: string) => peers.push(peer), discovery: vi.fn() };
   const own = { cluster: 'list', id: SERVER_ID, instance: 'server' };

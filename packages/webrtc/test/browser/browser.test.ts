@@ -46,7 +46,10 @@ describe('Chromium', () => {
     const tab = await chromium.openDevice();
     await tab.evaluate(
       async ({ signaling, ...options }) => {
-        const node = await page.join({ ...options, transport: page.webrtc({ signaling }) });
+        const node = await page.join({
+          ...options,
+          transport: page.webrtc({ signaling, secret: 'none' }),
+        });
         page.nodes.push(node);
         // Wait for a leader before starting the next node, so that the first node always wins.
         await node.leadership.waitForLeader();
@@ -57,7 +60,12 @@ describe('Chromium', () => {
   }
 
   async function joinNode(id: string, startedAt: number, cluster: string): Promise<DoyenNode> {
-    const transport = webrtc({ signaling: site.signaling, rtc: datachannel, WebSocket });
+    const transport = webrtc({
+      signaling: site.signaling,
+      secret: 'none',
+      rtc: datachannel,
+      WebSocket,
+    });
     const node = await join({ id, startedAt, cluster, transport, detection: DETECTION });
     nodes.push(node);
     await node.leadership.waitForLeader();
@@ -85,7 +93,7 @@ describe('Chromium', () => {
       ({ cluster, ...given }) => {
         const recorder = new page.Recorder();
         const self = { cluster, id: 'witness', instance: 'witness', signal: page.end.signal };
-        page.webrtc(given).start(recorder, self);
+        page.webrtc({ secret: 'none', ...given }).start(recorder, self);
         return recorder;
       },
       { ...options, cluster, signaling: site.signaling },
@@ -152,7 +160,12 @@ describe('Chromium', () => {
       const tab = await joinPage('tab', 1, 'missed');
       const node = await join({
         cluster: 'missed',
-        transport: webrtc({ signaling: site.signaling, rtc: datachannel, WebSocket }),
+        transport: webrtc({
+          signaling: site.signaling,
+          secret: 'none',
+          rtc: datachannel,
+          WebSocket,
+        }),
         detection: { ...DETECTION, suspicionMs: 60_000, minLeaderSuspicionMs: 60_000 },
       });
       nodes.push(node);
@@ -218,7 +231,12 @@ describe('Chromium', () => {
     it('W7: a Node process survives peers that close while it is sending', async () => {
       const tab = await chromium.openDevice();
       const options = { cluster: 'busy', signaling: site.signaling };
-      const transport = webrtc({ signaling: site.signaling, rtc: datachannel, WebSocket });
+      const transport = webrtc({
+        signaling: site.signaling,
+        secret: 'none',
+        rtc: datachannel,
+        WebSocket,
+      });
       const recorder = new Recorder();
       const { signal } = new AbortController();
       transport.start(recorder, { cluster: 'busy', id: 'node', instance: 'node', signal });
@@ -231,7 +249,7 @@ describe('Chromium', () => {
       });
       for (let visit = 1; visit <= 30; visit += 1) {
         await tab.evaluate(async ({ cluster, signaling }) => {
-          const visitor = page.webrtc({ signaling });
+          const visitor = page.webrtc({ signaling, secret: 'none' });
           const seen = new page.Recorder();
           const id = crypto.randomUUID();
           visitor.start(seen, { cluster, id, instance: id, signal: page.end.signal });
@@ -313,7 +331,7 @@ describe('Chromium', () => {
         await tab.goto(server.resolvedUrls?.local[0] ?? '');
         await tab.waitForFunction(() => 'page' in globalThis);
         const isTransport = await tab.evaluate(
-          () => typeof page.webrtc({ signaling: 'ws://127.0.0.1:9/v1' }).start,
+          () => typeof page.webrtc({ signaling: 'ws://127.0.0.1:9/v1', secret: 'none' }).start,
         );
         expect(isTransport).toBe('function');
       } finally {
@@ -332,7 +350,7 @@ describe('Chromium', () => {
       const events = await witness.evaluateHandle(
         async ({ signaling, ...options }) => {
           const seen: string[] = [];
-          const transport = page.webrtc({ signaling });
+          const transport = page.webrtc({ signaling, secret: 'none' });
           const start = transport.start.bind(transport);
           transport.start = (handler, self) => {
             const linkDown: typeof handler.linkDown = (peer, why) => {

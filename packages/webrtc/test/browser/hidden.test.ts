@@ -65,13 +65,13 @@ describe('a hidden tab with timers throttled to once a minute', { timeout: 150_0
   async function joinIn(tab: Tab, id: string, cluster: string): Promise<void> {
     const options = { id, cluster, signaling: site.signaling };
     await tab.page.evaluate(async ({ id, cluster, signaling }) => {
-      const transport = page.webrtc({ signaling, rtc: page.rtc });
+      const transport = page.webrtc({ signaling, secret: 'none', rtc: page.rtc });
       page.nodes = [await page.join({ id, cluster, transport })];
     }, options);
   }
 
   async function joinNode(id: string, cluster: string): Promise<DoyenNode> {
-    const transport = webrtc({ signaling: site.signaling, rtc, WebSocket });
+    const transport = webrtc({ signaling: site.signaling, secret: 'none', rtc, WebSocket });
     node = await join({ id, cluster, transport });
     return node;
   }
@@ -127,7 +127,7 @@ describe('a hidden tab with timers throttled to once a minute', { timeout: 150_0
     await tab.page.evaluate((signaling) => {
       Object.assign(page.connections, { isRefused: true, dialsMs: [] });
       const { signal } = page.end;
-      const transport = page.webrtc({ signaling, rtc: page.rtc });
+      const transport = page.webrtc({ signaling, secret: 'none', rtc: page.rtc });
       transport.start(new page.Recorder(), { cluster: 'mute', id: 'tab', instance: 'b', signal });
     }, site.signaling);
   }

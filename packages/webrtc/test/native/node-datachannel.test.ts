@@ -37,10 +37,12 @@ describe('node-datachannel as rtc', () => {
 
   it('W13: rejects the relay policy, which would reveal the address, even as a global', () => {
     const options = { signaling: room.url, iceTransportPolicy: 'relay' } as const;
-    expect(() => webrtc({ ...options, rtc })).toThrow(RangeError);
-    expect(() => webrtc({ ...options, rtc })).toThrow('still contacts peers directly');
+    expect(() => webrtc({ secret: 'none', ...options, rtc })).toThrow(RangeError);
+    expect(() => webrtc({ secret: 'none', ...options, rtc })).toThrow(
+      'still contacts peers directly',
+    );
     installGlobally();
-    expect(() => webrtc(options)).toThrow(RangeError);
+    expect(() => webrtc({ secret: 'none', ...options })).toThrow(RangeError);
   });
 
   it('W7: retries a failed DTLS handshake without waiting for the 10 s timeout', async () => {

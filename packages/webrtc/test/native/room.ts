@@ -52,7 +52,7 @@ export class Room {
   }
 
   transport(_id: string, options: Partial<WebRtcOptions> = {}): Transport {
-    return webrtc({ signaling: this.url, rtc: loopbackRtc, WebSocket, ...options });
+    return webrtc({ secret: 'none', signaling: this.url, rtc: loopbackRtc, WebSocket, ...options });
   }
 
   /** Starts a transport. By default all start at the same time, so the greater instance offers. */

@@ -15,7 +15,7 @@ RTCDataChannel.prototype.send = function (this: RTCDataChannel, data: unknown) {
 };
 
 async function enter(id: string, signaling: string, nodeCount: number | null) {
-  const transport = webrtc({ signaling, iceServers: [] });
+  const transport = webrtc({ signaling, secret: 'none', iceServers: [] });
   const start = transport.start.bind(transport);
   transport.start = (handler, options) => {
     const message: typeof handler.message = (peer, bytes) => {

@@ -24,7 +24,11 @@ function enableWebRtc(signaling: string): void {
   };
   // The long grace period keeps a newcomer on a slow machine from electing itself.
   connect = (options) =>
-    joinMesh({ ...options, joinGraceMs: 20_000, transport: webrtc({ signaling, iceServers: [] }) });
+    joinMesh({
+      ...options,
+      joinGraceMs: 20_000,
+      transport: webrtc({ signaling, secret: 'none', iceServers: [] }),
+    });
 }
 
 function openDatabase() {

@@ -151,14 +151,18 @@ describe('a shared resource after an outage', { timeout: TIMEOUT_MS }, () => {
       const cause = new Cause();
       const leader = () => IDS.find((_id, index) => feeds[index]?.getSnapshot().isLeader);
       let disconnect = (): void => undefined;
-      const feed = shared(`recovery-${++lastId}`, async (context: SharedContext) => {
-        disconnect = () => lose(context);
-        // The snapshots show a new leader a moment after its factory has started.
-        await context.sleep(1);
-        const isBroken = cause.strikes(leader() ?? '', performance.now());
-        if (isBroken) await misbehave(context);
-        return { ping: () => (isBroken ? refuse() : 'pong') };
-      });
+      const feed = shared(
+        `recovery-${++lastId}`,
+        async (context: SharedContext) => {
+          disconnect = () => lose(context);
+          // The snapshots show a new leader a moment after its factory has started.
+          await context.sleep(1);
+          const isBroken = cause.strikes(leader() ?? '', performance.now());
+          if (isBroken) await misbehave(context);
+          return { ping: () => (isBroken ? refuse() : 'pong') };
+        },
+        { keyed: false },
+      );
       const feeds: (typeof feed)[] = [];
       for (const _id of IDS) feeds.push(await finish(tabs.open().use(feed)));
       await pass(5000);

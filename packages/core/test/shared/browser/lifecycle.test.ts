@@ -161,7 +161,8 @@ describe('failures', () => {
       expect(await who(tab)).toBe('resource-failed');
       const cause = await tab.evaluate(() => String(counter.snapshots.at(-1)?.error?.cause));
       expect(cause).toBe('Error: disk full');
-      const other = () => app.shared('other', () => ({ ping: () => 'pong' })).api.ping();
+      const other = () =>
+        app.shared('other', () => ({ ping: () => 'pong' }), { keyed: false }).api.ping();
       expect(await tab.evaluate(other)).toBe('pong');
     }
     for (const tab of tabs)

@@ -137,7 +137,7 @@ describe('onGap', () => {
 
   it('H21c: never runs on a server', async () => {
     const [connect, onGap] = [vi.fn(), vi.fn()];
-    sharedFeed('rendered', connect).listen(vi.fn(), { onGap });
+    sharedFeed('rendered', connect, { keyed: false }).listen(vi.fn(), { onGap });
     await new Promise(setImmediate);
     expect([connect.mock.calls, onGap.mock.calls]).toEqual([[], []]);
   });
@@ -294,7 +294,7 @@ describe('a handle', () => {
     const { name, listen, main, send, pass } = setUp();
     const { events, onGap } = await listen(0);
     await send(main(), 1);
-    sharedFeed(name, ({ after, emit }) => emit(`after ${after}`, 2), { version: 2 });
+    sharedFeed(name, ({ after, emit }) => emit(`after ${after}`, 2), { keyed: false, version: 2 });
     await pass(3000);
     expect(events).toEqual([1, 'after 1']);
     expect(onGap).toHaveBeenCalledOnce();
@@ -313,14 +313,15 @@ describe('a handle', () => {
   it('H21i: reports a leader that runs shared() under the same name', async () => {
     const { name, listen, pass } = setUp();
     const { errors } = await listen(0);
-    shared(name, () => undefined);
+    shared(name, () => undefined, { keyed: false });
     await pass(3000);
     expect(errors[0]?.message).toContain('Give the feed a name of its own');
   });
 
   it('H21i: explains invalid arguments, topics, workers and a missing key', async () => {
     const { feed, connect, listen, warnings } = setUp();
-    const define = (options: object) => sharedFeed('invalid-feed', vi.fn(), options);
+    const define = (options: object) =>
+      sharedFeed('invalid-feed', vi.fn(), { keyed: false, ...options });
     expect(() => define({ compare: true })).toThrow(/^sharedFeed\(\): compare must be .*such as/);
     expect(() => define({ initial: 0 })).toThrow('sharedFeed(): unknown option "initial"');
     expect(() => feed.listen(vi.fn(), { topic: 'a' } as never)).toThrow('unknown option "topic"');

@@ -17,7 +17,10 @@ export function setUp(options: FeedOptions<Api, false> = {}) {
   const time = fakeTabsAndTime();
   const connect = vi.fn<(context: FeedContext) => unknown>();
   const name = crypto.randomUUID();
-  const feed = sharedFeed(name, connect as (context: FeedContext) => Api, options);
+  const feed = sharedFeed(name, connect as (context: FeedContext) => Api, {
+    keyed: false,
+    ...options,
+  });
   const runs = () => connect.mock.calls.map(([context]) => context);
   const main = () => runs().findLast(({ isExtra }) => !isExtra) as FeedContext;
   const extra = () => runs().findLast(({ isExtra }) => isExtra) as FeedContext;

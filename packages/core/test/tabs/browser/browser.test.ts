@@ -300,7 +300,10 @@ describe('tabs in Chromium', () => {
       const tab = await chromium.open(site.origin, profile);
       await tab.evaluate(
         ({ signaling, ...options }) => {
-          const transport = page.combine(page.broadcastChannel(), page.webrtc({ signaling }));
+          const transport = page.combine(
+            page.broadcastChannel(),
+            page.webrtc({ signaling, secret: 'none' }),
+          );
           return page.enter({ cluster: 'wide', transport, ...options });
         },
         { id, startedAt, signaling: site.signaling },

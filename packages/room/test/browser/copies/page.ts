@@ -21,7 +21,10 @@ async function openRoom({ cluster, secret, persist = true, hoursLater = 0 }: Roo
   const { now } = Date;
   Date.now = () => now() + hoursLater * 3_600_000;
   const signaling = `ws://${location.host}/v1`;
-  const transport = combine(broadcastChannel(), webrtc({ signaling, ...(secret && { secret }) }));
+  const transport = combine(
+    broadcastChannel(),
+    webrtc({ secret: 'none', signaling, ...(secret && { secret }) }),
+  );
   const node = await join({ cluster, transport });
   node.addEventListener('fault', ({ code }) => code.startsWith('storage') && faults.push(code));
   const state = replicated(node, 'list', [] as string[], {

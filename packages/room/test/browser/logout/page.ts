@@ -11,6 +11,7 @@ export interface Visit {
 
 const open = ({ token = 'valid', hasStore, ...visit }: Visit) =>
   joinRoom({
+    secret: 'none',
     cluster: 'room',
     ...visit,
     ...(hasStore && { id: 'kiosk', store: indexedDbStore() }),

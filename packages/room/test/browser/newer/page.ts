@@ -25,6 +25,7 @@ async function useCopies<T>(use: (entries: IDBObjectStore) => Promise<T>): Promi
 
 async function buy(seat: string, version: number) {
   const room = await joinRoom({
+    secret: 'none',
     ...{ cluster: 'cinema', signaling: `ws://${location.host}/v1`, version },
     initial: [] as string[],
     actions: { buy: (sold, item: string) => sold.push(item) },

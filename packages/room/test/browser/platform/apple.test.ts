@@ -26,7 +26,7 @@ describe('a page in Lockdown Mode', () => {
   it('B9d: shares a resource with its other tabs, and says what it lacks', async () => {
     const whoRuns = (tab: Page, name: string) =>
       tab.evaluate((name) => {
-        const resource = page.shared('who', () => ({ name: () => name }));
+        const resource = page.shared('who', () => ({ name: () => name }), { keyed: false });
         resource.listen(() => undefined);
         return resource.api.name();
       }, name);
@@ -89,9 +89,13 @@ describe.each([
   it("B12: delivers a feed's events", async () => {
     const listen = () => {
       Object.assign(globalThis, { events: [] });
-      const feed = page.sharedFeed('events', ({ emit }) => {
-        Object.assign(globalThis, { emitEvent: emit });
-      });
+      const feed = page.sharedFeed(
+        'events',
+        ({ emit }) => {
+          Object.assign(globalThis, { emitEvent: emit });
+        },
+        { keyed: false },
+      );
       feed.listen((event) => events.push(event), { onGap: () => '0' });
     };
     const leader = await browser.open();

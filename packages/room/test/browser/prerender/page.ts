@@ -7,7 +7,8 @@ import { joinRoom } from '../../../src/index.ts';
 const signaling = `ws://${location.host}/v1`;
 const room = { cluster: 'room', signaling, initial: {}, actions: {}, wrapTransport };
 const ways: Record<string, (options: object) => Promise<DoyenNode>> = {
-  mesh: (options) => join({ cluster: 'mesh', transport: webrtc({ signaling }), ...options }),
+  mesh: (options) =>
+    join({ cluster: 'mesh', transport: webrtc({ signaling, secret: 'none' }), ...options }),
   room: async (options) => (await joinRoom({ ...room, ...options })).node,
   tabs: (options) => joinTabs({ cluster: 'tabs', ...options }),
   withoutLocks(options) {

@@ -32,7 +32,7 @@ const app = {
       openGate = resolve;
     });
     const channel = combine(wrap(broadcastChannel(), gate));
-    const transport = combine(channel, wrap(combine(webrtc({ signaling }))));
+    const transport = combine(channel, wrap(combine(webrtc({ signaling, secret: 'none' }))));
     node = await join({ cluster: 'room', transport });
   },
   startChannel: () => openGate(),

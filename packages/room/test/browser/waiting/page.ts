@@ -4,6 +4,7 @@ const open = (cluster: string) =>
   joinRoom({
     cluster,
     signaling: `ws://${location.host}/v1`,
+    secret: 'none',
     initial: [] as string[],
     actions: { add: (list, item: string) => list.push(item) },
   });

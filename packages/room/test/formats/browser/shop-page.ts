@@ -14,7 +14,14 @@ const shopPage = {
 
   async visitRoom(who: { user?: string; secret?: string }) {
     const signaling = `ws://${location.host}/v1`;
-    const room = await joinRoom({ ...shop, ...who, cluster: CLUSTER, signaling, iceServers: [] });
+    const room = await joinRoom({
+      secret: 'none',
+      ...shop,
+      ...who,
+      cluster: CLUSTER,
+      signaling,
+      iceServers: [],
+    });
     const shown = { value: room.value.items, preview: room.preview.items };
     await room.ready();
     const value = await addJam(room);
@@ -42,7 +49,9 @@ const shopPage = {
       names.push(name);
       return open.call(this, name, ...rest);
     };
-    await new Promise<void>((resolve) => shared('caisse', () => resolve()).listen(() => undefined));
+    await new Promise<void>((resolve) =>
+      shared('caisse', () => resolve(), { keyed: false }).listen(() => undefined),
+    );
     return names;
   },
 };

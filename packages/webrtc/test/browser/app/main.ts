@@ -25,7 +25,7 @@ class RecordedConnection extends RTCPeerConnection {
 
 /** Joins with default timings and a service, and resolves once a leader is known. */
 async function startMember(cluster: string, id: string, options: WebRtcOptions) {
-  const node = await join({ cluster, id, transport: webrtc(options) });
+  const node = await join({ cluster, id, transport: webrtc({ secret: 'none', ...options }) });
   const methods = { leaderId: () => id, echo: (text: string) => text };
   const api = service(node, 'test', () => methods, { idempotent: ['leaderId'] });
   await node.leadership.waitForLeader();

@@ -15,9 +15,16 @@ function connect(options: FetchEventSourceInit) {
 
 const initial = '';
 const feeds = {
-  defaults: shared('defaults', connect({}), { initial }),
-  openWhenHidden: shared('openWhenHidden', connect({ openWhenHidden: true }), { initial }),
-  preferVisible: shared('preferVisible', connect({}), { initial, preferVisible: { afterMs: 300 } }),
+  defaults: shared('defaults', connect({}), { keyed: false, initial }),
+  openWhenHidden: shared('openWhenHidden', connect({ openWhenHidden: true }), {
+    keyed: false,
+    initial,
+  }),
+  preferVisible: shared('preferVisible', connect({}), {
+    keyed: false,
+    initial,
+    preferVisible: { afterMs: 300 },
+  }),
 };
 for (const feed of Object.values(feeds)) feed.subscribe(() => undefined);
 

@@ -5,7 +5,7 @@ const { openTimeoutMs } = Object.fromEntries(new URLSearchParams(location.search
 const resource = shared(
   'startup',
   inWorker<typeof factory>(() => new Worker('/worker.js', { type: 'module' })),
-  { openTimeoutMs: Number(openTimeoutMs), workerHangTimeoutMs: 1000 },
+  { keyed: false, openTimeoutMs: Number(openTimeoutMs), workerHangTimeoutMs: 1000 },
 );
 resource.subscribe(() => undefined);
 

@@ -6,7 +6,7 @@ const name = new URLSearchParams(location.search).get('backend') ?? '';
 const { api, subscribe, getSnapshot } = shared(
   'image',
   inWorker<typeof factory>(() => new Worker('/worker.js', { type: 'module', name })),
-  { initial: '', hangTimeoutMs: 1500, idempotent: ['read'] },
+  { keyed: false, initial: '', hangTimeoutMs: 1500, idempotent: ['read'] },
 );
 subscribe(() => undefined);
 

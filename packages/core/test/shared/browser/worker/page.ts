@@ -68,7 +68,7 @@ const page = {
   parcels,
   withLeader,
   settle,
-  plain: shared('plain', () => ({ ping: () => 'pong' })),
+  plain: shared('plain', () => ({ ping: () => 'pong' }), { keyed: false }),
 
   follow(topic: string): void {
     const list: unknown[] = [];
@@ -95,7 +95,11 @@ const page = {
   },
 
   async tryScript(url: string, openTimeoutMs = 20_000) {
-    const { api, subscribe } = shared(url, fromScript(url), { initial: 0, openTimeoutMs });
+    const { api, subscribe } = shared(url, fromScript(url), {
+      keyed: false,
+      initial: 0,
+      openTimeoutMs,
+    });
     const code = new Promise((resolve) => subscribe(({ error }) => error && resolve(error.code)));
     return { call: await settle(api.echo(1)), snapshotCode: await code };
   },

@@ -33,7 +33,7 @@ const page = {
     const factory = inWorker<() => { ping(): string }>(
       () => new Worker(policy.createScriptURL('/strict-worker.js'), { type: 'module' }),
     );
-    const resource = shared('trusted', factory);
+    const resource = shared('trusted', factory, { keyed: false });
     resource.subscribe(() => undefined);
     return resource.api.ping();
   },
@@ -42,7 +42,7 @@ const page = {
     node.addEventListener('fault', ({ code }) => seen.faults.push(code));
   },
   async shared(): Promise<void> {
-    const resource = shared('strict', () => ({ ping: () => undefined }));
+    const resource = shared('strict', () => ({ ping: () => undefined }), { keyed: false });
     resource.subscribe(() => undefined);
     await resource.api.ping();
   },
