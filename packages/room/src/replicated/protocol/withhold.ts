@@ -1,4 +1,4 @@
-// What a room's server keeps from a page with a login: the other users' calls in the log (D29a).
+// What a room's server keeps from a page with a login: the other users' calls and results (D29a).
 //
 // Such a page replays only its own user's calls. The others' inputs would show a newcomer every
 // value that has been deleted. Blanks keep each call's size, because every replica decides by size
@@ -7,8 +7,8 @@ import { FINGERPRINT_LENGTH, NO_CHANGE } from '../value/fingerprint.ts';
 import { type Json, sizeOf } from '../value/json.ts';
 import type { Environment } from './environment.ts';
 import { MAX_TEXT_LENGTH } from './schema.ts';
-import type { Chunk, LoggedCall, Snapshot } from './snapshot.ts';
-import { belongsTo } from './users.ts';
+import type { CallerRecord, Chunk, LoggedCall, Snapshot } from './snapshot.ts';
+import { belongsTo, prefixIn } from './users.ts';
 
 type Trust = Pick<Environment, 'self' | 'isServer' | 'trusts'>;
 
@@ -27,7 +27,11 @@ export function snapshotFor(recipient: string, snapshot: Snapshot, env: Trust): 
   const { log } = snapshot;
   const entries = Object.entries(log.chunks);
   const chunks = entries.map(([number, chunk]) => [number, chunkFor(recipient, chunk, env)]);
-  return { ...snapshot, log: { ...log, chunks: Object.fromEntries(chunks) } };
+  // A result stays until its caller's next call, and is often what an action has just removed.
+  const callers = snapshot.callers.map((record) =>
+    prefixIn(record.instance) === prefixIn(recipient) ? record : withholdOutcomes(record),
+  );
+  return { ...snapshot, callers, log: { ...log, chunks: Object.fromEntries(chunks) } };
 }
 
 /** Whether a call is a blank. Its replay would fail, and make the real call look like a duplicate. */
@@ -48,6 +52,17 @@ function withhold(call: LoggedCall<number>): LoggedCall<number> {
     // This hashes the values that the call replaced, and a phone number is quickly guessed.
     ...(fingerprint && fingerprint !== NO_CHANGE && { fingerprint: BLANK_FINGERPRINT }),
   };
+}
+
+function withholdOutcomes(record: CallerRecord): CallerRecord {
+  if (record.outcomes.length === 0) return record;
+
+  const outcomes = record.outcomes.map(({ id, result, error }) => ({
+    id,
+    ...(result !== undefined && { result: blankOf(result) }),
+    ...(error !== undefined && { error: blankOf(error) }),
+  }));
+  return { ...record, outcomes };
 }
 
 function blankOf(value: Json): Json {
