@@ -306,6 +306,7 @@ test('S31: the command rejects bad settings without repeating a credential', BUS
     ['--turn=turn.example:99999', 'hunter2', /--turn must be a host/],
     ['--turn=stun:turn.example', 'hunter2', /--turn must be a host/],
     ['--stun=stun://stun.example', '', /--stun must be a URL/],
+    ['--origins=https://app.example', '', /is public.*Pass --stun or --turn.*--stun none/],
     ['--max-sockets-per-ip=0', '', /--max-sockets-per-ip must be 1 or more/],
   ] as const;
   for (const [flag, TURN_SECRET, message] of cases) {

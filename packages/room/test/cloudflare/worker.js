@@ -31,6 +31,7 @@ export default {
     const commands = {
       ...probes,
       setStorageDown: () => (isStorageDown = value),
+      refill: () => deleteRoom(ROOMS, room, { refill: true }),
       stored: () => ROOMS.getByName(room).stored(),
       setEpoch: () => ROOMS.getByName(room).setEpoch(value),
       remove: () => removeMembers(ROOMS, { roomId: room, user: value }),

@@ -7,6 +7,9 @@ const changes = [];
 let changeMode = 'working';
 let skewMs = 0;
 let longestParsed = 0;
+let areRechecksHurried = false;
+/** By token: `ended`, `down`, or `renewed`, which is refused once as an old token would be. */
+const sessions = new Map();
 
 const { parse } = JSON;
 JSON.parse = (text, reviver) => {
@@ -19,7 +22,8 @@ const { now } = Date;
 Date.now = () => now() + skewMs;
 globalThis.clearTimeout = (id) => timers.delete(id) && clear(id);
 globalThis.setTimeout = (callback, ms, ...args) => {
-  const id = set(() => timers.delete(id) && callback(...args), ms);
+  const isHurried = areRechecksHurried && ms > 240_000 && ms <= 300_000;
+  const id = set(() => timers.delete(id) && callback(...args), isHurried ? 3000 : ms);
   timers.add(id);
   return id;
 };
@@ -27,7 +31,10 @@ globalThis.setTimeout = (callback, ms, ...args) => {
 function authorize(request) {
   const { token, headers } = request;
   requests.push({ ...request, headers: Object.fromEntries(headers) });
-  if (token === 'throw') throw new Error('The login server is down');
+  const session = sessions.get(token);
+  if (session === 'renewed') sessions.delete(token);
+  if (session && session !== 'down') return false;
+  if (token === 'throw' || session === 'down') throw new Error('The login server is down');
   if (token === 'guess') return request.room !== 'staff';
   if (token === 'anyone') return true;
   if (token === 'hang') return new Promise(() => undefined);
@@ -80,6 +87,11 @@ export const probes = {
     const time = now();
     Date.now = () => time;
   },
+  hurryRechecks() {
+    areRechecksHurried = true;
+  },
+  setSession: (_room, [token, session]) => void sessions.set(token, session),
+  sessionOf: (_room, token) => sessions.get(token),
   longestParsed: () => longestParsed,
   reports: () => reports,
   errors: () => errors,

@@ -2,6 +2,7 @@
 import { describe, vi } from 'vitest';
 import { admissionTests } from './admission.ts';
 import { applicationTests } from './application.ts';
+import { endingAccessTests } from './ending-access.ts';
 import { forgeryTests } from './forgery.ts';
 import { fullRoomTest, loadTests } from './load.ts';
 import { restTests } from './rest.ts';
@@ -19,6 +20,7 @@ export function describeServer(name: string, platform: Platform): void {
     roomTests(start);
     applicationTests(start);
     storageTests(start);
+    endingAccessTests(start);
     forgeryTests(start);
     admissionTests(start);
     loadTests(start);
