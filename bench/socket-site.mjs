@@ -11,7 +11,7 @@ const PAGE = `
 
   const cluster = location.hash.slice(1);
   const url = 'ws://' + location.host + '/' + cluster;
-  globalThis.doyen = await join({ cluster, transport: websocket({ url }) });
+  globalThis.doyen = await join({ cluster, transport: websocket({ url, secret: 'none' }) });
 `;
 
 /** Serves a page that uses only `websocket()`, and runs one relay member per cluster. */

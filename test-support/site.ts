@@ -64,7 +64,7 @@ export class Site {
 
   startSignaling(options?: Parameters<typeof createSignalingServer>[0]): void {
     const isRestart = this.#signaling !== undefined;
-    // Without a list, a page that is not on loopback would use the public STUN server.
+    // Without a list, a page that is not on loopback would fail with `ice-servers-failed`.
     this.#signaling = createSignalingServer({ iceServers: [], ...options });
     if (isRestart) this.#signaling.attach(this.#server);
     else this.#signaling.attachAtNewAddress(this.#server);

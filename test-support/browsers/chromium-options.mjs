@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 
 /**
- * Matches the host of the default STUN server, which tests and benchmarks must never contact or
+ * Matches the host of a public STUN server, which tests and benchmarks must never contact or
  * look up. WebRTC appends a dot to the name, so a rule without the wildcard would have no effect.
  */
 export const PUBLIC_STUN_HOST = 'stun.cloudflare.com*';

@@ -28,6 +28,7 @@ afterEach(cleanup);
 
 const settings = () => ({
   signaling: 'ws://127.0.0.1:9/v1',
+  secret: 'none',
   wrapTransport: () => memory({ network }),
 });
 

@@ -31,7 +31,12 @@ async function openRoom() {
   const reported: number[] = [];
   const store = wrapStore(memoryStore(), (operation) => sleep(delays.storageMs).then(operation));
   const nothing = async () => undefined;
-  const ownership = { verify: nothing, erase: nothing, release: nothing };
+  const ownership = {
+    verify: nothing,
+    erase: nothing,
+    isDeleted: async () => false,
+    release: nothing,
+  };
   const onChange = ({ value }: { value: { count: number } }) =>
     sleep(delays.onChangeMs).then(() => reported.push(value.count));
   const options = { ...counter, authorize: () => true, onChange } as unknown as AnyOptions;

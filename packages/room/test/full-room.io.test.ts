@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { combine, join, MemoryNetwork, memory, type Transport } from '@doyen/core';
 import { memoryStore } from '@doyen/core/store';
-import { createSignalingServer } from '@doyen/signaling/node';
+import { createSignalingServer, type SignalingServerOptions } from '@doyen/signaling/node';
 import { webrtc } from '@doyen/webrtc';
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
@@ -11,11 +11,11 @@ import { joinRoom, type RoomOptions } from '../src/index.ts';
 const FULL = { code: 'room-full' };
 const actions = { add: (draft: { count: number }) => ++draft.count };
 
-async function roomForOne() {
-  const server = createSignalingServer({ limits: { maxRoomPeers: 1 } });
+async function roomForOne(access: SignalingServerOptions = {}) {
+  const server = createSignalingServer({ limits: { maxRoomPeers: 1 }, ...access });
   const { url } = await server.listen();
   onTestFinished(() => server.close({ spreadMs: 0 }));
-  const network = { signaling: url, rtc: UNUSED_RTC, WebSocket };
+  const network = { signaling: url, secret: 'none', rtc: UNUSED_RTC, WebSocket };
   const open = async (options: Partial<RoomOptions<{ count: number }, typeof actions>> = {}) => {
     const settings = { cluster: 'full', initial: { count: 0 }, actions };
     const room = await joinRoom({ ...settings, ...network, ...options });
@@ -34,7 +34,7 @@ function browser() {
 test('W20: a plain node fails', async () => {
   const { open, network } = await roomForOne();
   await open();
-  const node = await join({ cluster: 'full', transport: webrtc({ secret: 'none', ...network }) });
+  const node = await join({ cluster: 'full', transport: webrtc(network) });
   onTestFinished(() => node.leave());
   await expect(node.ready()).rejects.toMatchObject(FULL);
 });
@@ -97,7 +97,8 @@ test('W20a: a page with a server keeps waiting for it', async () => {
 });
 
 test('W20a, S27b: a page takes an away slot of its address, whose member carries on', async () => {
-  const { open, server } = await roomForOne();
+  const { open, server } = await roomForOne({ authorize: () => true });
+  const login = { token: () => 'valid' };
   const sockets: WebSocket[] = [];
   class Tracked extends WebSocket {
     readonly number = sockets.push(this);
@@ -110,11 +111,11 @@ test('W20a, S27b: a page takes an away slot of its address, whose member carries
   const reload = async () => {
     sockets[0]?.terminate();
     await expect.poll(() => server.metrics().away).toBe(1);
-    expect((await open()).status).toBe('connected');
+    expect((await open(login)).status).toBe('connected');
     return 'valid';
   };
   token = reload();
   await Promise.all([token, refused]);
-  await expect(open()).rejects.toMatchObject(FULL);
+  await expect(open(login)).rejects.toMatchObject(FULL);
   expect(await member.actions.add()).toBe(1);
 });

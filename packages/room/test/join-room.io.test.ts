@@ -12,6 +12,7 @@ function counter(step = 1, network = new MemoryNetwork()) {
   return {
     cluster: 'counter',
     signaling: 'ws://127.0.0.1:9/v1',
+    secret: 'none',
     signal: finished.signal,
     wrapTransport: () => memory({ network }),
     persist: false,
@@ -89,14 +90,7 @@ test.each([
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
   const { wrapTransport: _memory, persist: _persist, ...options } = counter();
-  await joinRoom({
-    secret: 'none',
-    ...options,
-    signaling: url,
-    rtc: UNUSED_RTC,
-    WebSocket,
-    ...given,
-  });
+  await joinRoom({ ...options, signaling: url, rtc: UNUSED_RTC, WebSocket, ...given });
   expect(warn.mock.calls).toEqual(Array(count).fill([expect.stringContaining('not saved')]));
 });
 

@@ -28,7 +28,13 @@ afterEach(() => {
 
 async function idlePage(options = {}) {
   const nothing = async () => undefined;
-  const ownership = { store: memoryStore(), verify: nothing, erase: nothing, release: nothing };
+  const ownership = {
+    store: memoryStore(),
+    verify: nothing,
+    erase: nothing,
+    isDeleted: async () => false,
+    release: nothing,
+  };
   const authorize = () => new Promise((resolve) => setTimeout(resolve, AUTHORIZE_MS, true));
   const supervisor = new RoomSupervisor(
     { ...counter, authorize } as unknown as AnyOptions,
@@ -130,7 +136,7 @@ it.each(['has died', 'stalls for 3 s'])(
 it.each([
   [3, 'only a server', {}],
   // Node has no WebRTC, so this page has no link but the one to its server.
-  [120, 'signaling too', { signaling: 'wss://signal.example/v1' }],
+  [120, 'signaling too', { signaling: 'wss://signal.example/v1', secret: 'none' }],
 ])('M26b: an idle page sends %i messages a minute if it has %s', async (count, _, options) => {
   const { network } = await idlePage(options);
   network.sentCount = 0;

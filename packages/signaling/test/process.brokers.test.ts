@@ -113,6 +113,7 @@ test('S23: the command takes its origins from the environment', LIMIT, async () 
   const { waitForOutput } = run(command, {
     PORT: '0',
     ORIGINS: 'https://a.example, https://b.example',
+    STUN: 'none',
   });
   const url = `${await waitForOutput(/(ws:\S+)/)}/rooms/${ROOM}`;
   await new RawSocket(url, { headers: { origin: 'https://b.example' } }).enter();
@@ -169,6 +170,7 @@ test('S16: --port, --host and --origins override the environment', LIMIT, async 
     '--port',
     '0',
     '--host=localhost',
+    '--stun=none',
     '--origins',
     'https://a.example,https://b.example',
   ];

@@ -145,7 +145,7 @@ test.each([
   const become = (visibilityState: string) =>
     Object.assign(document, { visibilityState }).dispatchEvent(new Event('visibilitychange'));
   await startScripted();
-  FakeSocket.last.admit();
+  FakeSocket.last.admit({ iceServers: [] });
   become('hidden');
   vi.setSystemTime(Date.now() + hiddenMs);
   become('visible');
@@ -155,10 +155,10 @@ test.each([
 
 test('S30: discovery waits only once, although the server keeps announcing a warm-up', async () => {
   const { pending } = await startScripted();
-  FakeSocket.last.admit({ warmupMs: 2_500 });
+  FakeSocket.last.admit({ iceServers: [], warmupMs: 2_500 });
   FakeSocket.last.end(1006);
   await run(2_000);
-  FakeSocket.last.admit({ warmupMs: 2_500 });
+  FakeSocket.last.admit({ iceServers: [], warmupMs: 2_500 });
   await run(490);
   expect(pending()).toEqual([]);
   await run(20);

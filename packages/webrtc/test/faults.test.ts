@@ -21,9 +21,9 @@ test('W5g: a server that is not running is named as soon as the first attempt fa
 
 test('W5g: an unlock and a token renewal are silent, but an outage is reported', async () => {
   const { faults } = await startScripted({ signaling: 'wss://ada:pw@signal.example/v1?key=pw' });
-  FakeSocket.last.admit();
+  FakeSocket.last.admit({ iceServers: [] });
   await drop(4408, 'permission expired');
-  FakeSocket.last.admit();
+  FakeSocket.last.admit({ iceServers: [] });
   for (const code of [1006, 1006, 1006]) await drop(code);
   expect(faults()).toEqual([]);
   await drop(1006);
@@ -62,7 +62,7 @@ test.each([
 
 test('W12: a peer that does not answer is reported after 5 s', async () => {
   const { faults, addPeer } = await startScripted();
-  FakeSocket.last.admit();
+  FakeSocket.last.admit({ iceServers: [] });
   await addPeer('ada');
   await run(4_900);
   expect(faults()).toEqual([]);
@@ -99,7 +99,7 @@ test('S28a: permissions that expire quickly do not run up the backoff', async ()
   await startScripted();
   const startMs = Date.now();
   for (let count = 0; count < 10; count += 1) {
-    FakeSocket.last.admit();
+    FakeSocket.last.admit({ iceServers: [] });
     await run(2_000);
     await drop(4408, 'permission expired');
   }

@@ -32,7 +32,12 @@ describe('options', () => {
       `iceTransportPolicy must be 'all' or 'relay', got "turn"`,
     ],
     [
-      { signaling, iceTransportPolicy: 'relay', iceServers: [{ urls: ['stun:stun.example'] }] },
+      {
+        signaling,
+        secret: 'none',
+        iceTransportPolicy: 'relay',
+        iceServers: [{ urls: ['stun:stun.example'] }],
+      },
       RangeError,
       "iceTransportPolicy 'relay' needs a turn: or turns: address in iceServers",
     ],

@@ -15,7 +15,8 @@ export async function startAs(role: 'offerer' | 'answerer') {
   });
   const startedAt = role === 'offerer' ? Date.now() + 1 : 0;
   const meta = JSON.stringify({ id: 'peer', instance: 'peer', startedAt });
-  const admit = () => FakeSocket.last.admit({ peers: [{ peer: 'peer', meta }] });
+  const iceServers = [{ urls: 'stun:stun.example' }];
+  const admit = () => FakeSocket.last.admit({ iceServers, peers: [{ peer: 'peer', meta }] });
   admit();
   await run();
   return { faults, addPeer, admit, linkCount, pending };

@@ -22,6 +22,8 @@ import { token } from './token.ts';
 /** Handler behavior shared by both kinds of guard. */
 type Act = (body: string, isGuarded: boolean) => Promise<string> | string;
 
+type SiteOptions = Omit<GuardOptions, 'authorize'> & Partial<GuardOptions>;
+
 interface Site {
   readonly url: string;
   fetch(request: Request): Promise<Response>;
@@ -34,7 +36,7 @@ afterEach(async () => {
   for (const close of closing.splice(0)) await close();
 });
 
-async function nodeSite(options: GuardOptions, act: Act): Promise<Site> {
+async function nodeSite(options: SiteOptions, act: Act): Promise<Site> {
   const failures: unknown[] = [];
   const guard = nodeGuard(
     { authorize: () => true, ...options },
@@ -50,7 +52,7 @@ async function nodeSite(options: GuardOptions, act: Act): Promise<Site> {
   return { url, fetch: (request) => fetch(request), failures };
 }
 
-async function fetchSite(options: GuardOptions, act: Act): Promise<Site> {
+async function fetchSite(options: SiteOptions, act: Act): Promise<Site> {
   const failures: unknown[] = [];
   const guard = fetchGuard({ authorize: () => true, ...options }, async (request, guarded) => {
     const body = guarded ? await request.text() : '';

@@ -19,7 +19,7 @@ test('importing Doyen and calling shared() need only the globals of jsdom', asyn
   const files = ['core', 'react', 'room', 'signaling', 'webrtc', 'yjs'].flatMap(browserEntryPoints);
   const contents = `${files.map((file) => `import '${file}';`).join('\n')}
     import { shared } from './core/src/features/shared/index.ts';
-    window.snapshot = shared('prices', () => {}, { initial: { euro: 1 } }).getSnapshot();`;
+    window.snapshot = shared('prices', () => {}, { keyed: false, initial: { euro: 1 } }).getSnapshot();`;
   const { outputFiles } = await build({
     stdin: { contents, resolveDir: packages },
     bundle: true,

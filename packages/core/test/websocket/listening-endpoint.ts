@@ -13,7 +13,7 @@ export class ListeningEndpoint {
   readonly listener: WebSocketTransport;
   readonly sockets: Socket[] = [];
 
-  private constructor(server: WebSocketServer, options: WebSocketOptions) {
+  private constructor(server: WebSocketServer, options: Partial<WebSocketOptions>) {
     this.server = server;
     this.listener = websocket({ secret: 'none', ...options });
     server.on('connection', (socket) => {
@@ -22,7 +22,7 @@ export class ListeningEndpoint {
     });
   }
 
-  static async open(options: WebSocketOptions = {}): Promise<ListeningEndpoint> {
+  static async open(options: Partial<WebSocketOptions> = {}): Promise<ListeningEndpoint> {
     const server = new WebSocketServer({ host: '127.0.0.1', port: 0, maxPayload: 64 * 1024 });
     await once(server, 'listening');
     return new ListeningEndpoint(server, options);
@@ -32,7 +32,7 @@ export class ListeningEndpoint {
     return `ws://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
   }
 
-  dialer(options: WebSocketOptions = {}): WebSocketTransport {
+  dialer(options: Partial<WebSocketOptions> = {}): WebSocketTransport {
     return websocket({ secret: 'none', url: this.url, WebSocket, ...options });
   }
 

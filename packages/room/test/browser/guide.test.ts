@@ -88,7 +88,7 @@ test("the guide's short code admits whoever types it, and a typo opens an empty 
       `globalThis.code = ${code};`,
       guide('// room.ts')
         .replace("'cinema'", 'clusterFor(code)')
-        .replace(/secret: .*/, ''),
+        .replace(/secret: .*/, "secret: 'none',"),
       'globalThis.room = await getRoom();',
       'room.subscribe(() => render([room.online.length, Object.keys(room.value.sold)]));',
     );

@@ -31,12 +31,12 @@ export default {
     const commands = {
       ...probes,
       setStorageDown: () => (isStorageDown = value),
-      refill: () => deleteRoom(ROOMS, room, { refill: true }),
       stored: () => ROOMS.getByName(room).stored(),
       setEpoch: () => ROOMS.getByName(room).setEpoch(value),
       remove: () => removeMembers(ROOMS, { roomId: room, user: value }),
       removeMatching: () => removeMembers(ROOMS, value),
       delete: () => deleteRoom(ROOMS, value ?? room),
+      deleteForRefill: () => deleteRoom(ROOMS, room, { refill: true }),
     };
     const result = await Promise.resolve(commands[command](room, value)).catch(String);
     return Response.json(result ?? null);

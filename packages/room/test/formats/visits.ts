@@ -34,7 +34,10 @@ export async function listen(rooms: RoomServer<State>): Promise<string> {
   return (await rooms.listen({ host: '127.0.0.1' })).url;
 }
 
-async function visit(server: string, options: Partial<RoomOptions<State, Actions>>) {
+async function visit(
+  server: string,
+  options: Partial<Omit<RoomOptions<State, Actions>, 'signaling'>>,
+) {
   const room = await joinRoom({ ...shop, cluster: CLUSTER, server, WebSocket, ...options });
   onTestFinished(() => room.leave());
   return room;

@@ -76,7 +76,7 @@ try {
     remove: (roomId, user) => rooms.removeMembers(user ? { roomId, user } : { roomId }),
     removeMatching: (_room, who) => rooms.removeMembers(who),
     delete: (room, other) => rooms.deleteRoom(other ?? room),
-    refill: (room) => rooms.deleteRoom(room, { refill: true }),
+    deleteForRefill: (room) => rooms.deleteRoom(room, { refill: true }),
     async fakeRenewals() {
       while (!lastRenewal?.rows.length) await new Promise((resolve) => setTimeout(resolve, 50));
       isFakingRenewals = true;

@@ -33,7 +33,7 @@ journalContract({
   suite: { describe, it },
   async setup() {
     const { store, erase } = await acquire();
-    return { open: (key) => store.journal(key), erase };
+    return { open: (key) => store.journal(key), erase: () => erase({ refill: true }) };
   },
 });
 
@@ -58,7 +58,8 @@ it('D41: no kind of write succeeds under an ownership that has been replaced', a
     () => journal.delete(),
     () => old.store.write('key', Uint8Array.of(2), record),
     () => old.store.write('other', record, null),
-    () => old.erase(),
+    () => old.erase({}),
+    () => old.erase({ refill: true }),
   ])
     await expect(write()).rejects.toThrow('lost its claim');
   await old.release();

@@ -23,7 +23,7 @@ export function endingAccessTests(start: StartSite): void {
     expect(await site.ask('stored')).not.toMatch(/private|list/);
     await expect.poll(() => site.ask('timers'), SOON).toBe(0);
 
-    await site.ask('refill');
+    await site.ask('deleteForRefill');
     await site.visit('ann');
     const bob = await site.visit('bob');
     await expect.poll(() => bob.value, SOON).toEqual(['private']);

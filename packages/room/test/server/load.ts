@@ -62,7 +62,7 @@ export function fullRoomTest(start: StartSite): void {
     const items = [MiB - 500, MiB - 2, MiB - 2, MiB - 2].map((length) => 'x'.repeat(length));
     await Promise.all(items.map((item) => ann.actions.add(item, { final: true })));
     await ann.node.leave();
-    await site.ask('delete');
+    await site.ask('deleteForRefill');
     await (await site.visit('ann')).actions.add('last');
     const bob = await site.visit('bob');
     await expect.poll(() => bob.value.length, SOON).toBe(5);

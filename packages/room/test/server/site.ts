@@ -77,6 +77,7 @@ export function visitorsOf(port: number, { onTestFinished }: Lifetime) {
     async visit(user: string, options: Partial<RoomOptions<string[], typeof actions>> = {}) {
       stores[user] ??= memoryStore();
       const room = await joinRoom({
+        secret: 'none',
         ...{ cluster: 'list', server: `ws://${host}/rooms/`, token: () => user, WebSocket },
         ...{ id: user, user, store: stores[user], initial: [] as string[], actions },
         ...options,

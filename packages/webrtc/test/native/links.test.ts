@@ -242,13 +242,15 @@ describe('links', () => {
   });
 
   it('W5: reports a token() failure and retries', async () => {
+    await room.stopServer();
+    await room.startServer({ authorize: () => true });
     let asked = 0;
     const token = () => {
       asked += 1;
       if (asked === 1) throw new Error('signed out');
       return 'token';
     };
-    const [a, b] = await room.pair({ token });
+    const [a, b] = await room.pair({ token }, { token: () => 'token' });
     expect(a.faults).toEqual(['signaling-refused']);
     const { message } =
       a.recorder.of('fault').find(({ code }) => code === 'signaling-refused') ?? {};

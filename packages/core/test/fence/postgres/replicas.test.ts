@@ -23,7 +23,9 @@ const PROGRAM = `
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
   await once(server, 'listening');
   process.send('ws://127.0.0.1:' + server.address().port);
-  const created = once(process, 'message').then(([url]) => websocket({ url, WebSocket }));
+  const created = once(process, 'message').then(([url]) =>
+    websocket({ url, secret: 'none', WebSocket }),
+  );
   server.on('connection', async (socket) => {
     socket.pause();
     (await created).accept(socket);

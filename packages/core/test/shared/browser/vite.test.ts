@@ -113,7 +113,7 @@ it('H2: after a hot reload the new code leads, keeps the value and does not warn
       `${IMPORT}
       import { define } from './helper.js';
       define('indirect', () => {});
-      export const feed = shared('feed', ({ publish, previous }) => { ${body} }, { initial: '', version: ${version} });
+      export const feed = shared('feed', ({ publish, previous }) => { ${body} }, { keyed: false, initial: '', version: ${version} });
       import.meta.hot.accept();`,
     );
   await write('helper.js', `${IMPORT} export const define = (...args) => shared(...args);`);
@@ -151,7 +151,7 @@ it("J6: the guide's module stops its old job and listener when a component impor
     'orders.js',
     `import { sharedFeed } from '@doyen/core/shared';
     export const jobs = new Set();
-    export const orders = sharedFeed('orders', ({ emit }) => ({ add: (id) => emit(id, id) }));
+    export const orders = sharedFeed('orders', ({ emit }) => ({ add: (id) => emit(id, id) }), { keyed: false });
     Object.assign(globalThis, { jobs, orders });`,
   );
   // The plugins for React, Vue and Svelte make each component accept its own updates.
@@ -175,7 +175,8 @@ it("J6: the guide's module stops its old job and listener when a component impor
 });
 
 it('H2: two definitions of one name warn, in one module or in two', async () => {
-  const define = (value: number) => `shared('twice', ({ publish }) => publish(${value}))`;
+  const define = (value: number) =>
+    `shared('twice', ({ publish }) => publish(${value}), { keyed: false })`;
   await write('first.js', `${IMPORT} ${define(1)}.subscribe(render);`);
   await write('second.js', `${IMPORT} import './first.js'; ${define(2)}; ${define(3)};`);
   await output(await open('second.js')).toMatchObject({ value: 3 });

@@ -17,14 +17,11 @@ export type Report = { added: string } | { read: readonly string[] };
 const faults: string[] = [];
 let room!: Awaited<ReturnType<typeof openRoom>>;
 
-async function openRoom({ cluster, secret, persist = true, hoursLater = 0 }: RoomOptions) {
+async function openRoom({ cluster, secret = 'none', persist = true, hoursLater = 0 }: RoomOptions) {
   const { now } = Date;
   Date.now = () => now() + hoursLater * 3_600_000;
   const signaling = `ws://${location.host}/v1`;
-  const transport = combine(
-    broadcastChannel(),
-    webrtc({ secret: 'none', signaling, ...(secret && { secret }) }),
-  );
+  const transport = combine(broadcastChannel(), webrtc({ signaling, secret }));
   const node = await join({ cluster, transport });
   node.addEventListener('fault', ({ code }) => code.startsWith('storage') && faults.push(code));
   const state = replicated(node, 'list', [] as string[], {

@@ -17,7 +17,7 @@ let browser: ChromiumFixture;
 
 beforeAll(async () => {
   site = await openSite(new URL('page.ts', import.meta.url));
-  site.startSignaling();
+  site.startSignaling({ authorize: () => true });
   browser = await ChromiumFixture.launch(site.origin);
   return () => browser.close().then(() => site.close());
 });

@@ -5,7 +5,14 @@ import { webrtc } from '@doyen/webrtc';
 import { joinRoom } from '../../../src/index.ts';
 
 const signaling = `ws://${location.host}/v1`;
-const room = { cluster: 'room', signaling, initial: {}, actions: {}, wrapTransport };
+const room = {
+  cluster: 'room',
+  signaling,
+  secret: 'none',
+  initial: {},
+  actions: {},
+  wrapTransport,
+};
 const ways: Record<string, (options: object) => Promise<DoyenNode>> = {
   mesh: (options) =>
     join({ cluster: 'mesh', transport: webrtc({ signaling, secret: 'none' }), ...options }),

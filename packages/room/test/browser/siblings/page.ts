@@ -24,7 +24,13 @@ let openGate: () => void;
 
 const app = {
   async joinRoom(options: { signaling: string; user: string }): Promise<void> {
-    ({ node } = await joinRoom({ cluster: 'room', initial: {}, actions: {}, ...options }));
+    ({ node } = await joinRoom({
+      cluster: 'room',
+      secret: 'none',
+      initial: {},
+      actions: {},
+      ...options,
+    }));
   },
   /** Joins with nested and wrapped transports, whose channel waits for `startChannel()`. */
   async joinWithoutChannel(signaling: string): Promise<void> {

@@ -23,8 +23,10 @@ class RecordedConnection extends RTCPeerConnection {
   }
 }
 
+type MemberOptions = Omit<WebRtcOptions, 'secret'> & Partial<WebRtcOptions>;
+
 /** Joins with default timings and a service, and resolves once a leader is known. */
-async function startMember(cluster: string, id: string, options: WebRtcOptions) {
+async function startMember(cluster: string, id: string, options: MemberOptions) {
   const node = await join({ cluster, id, transport: webrtc({ secret: 'none', ...options }) });
   const methods = { leaderId: () => id, echo: (text: string) => text };
   const api = service(node, 'test', () => methods, { idempotent: ['leaderId'] });
@@ -42,7 +44,7 @@ export type TestMember = Awaited<ReturnType<typeof startMember>>;
 const page = {
   join,
   /** Sets the global `member`. */
-  async start({ cluster, id, ...options }: WebRtcOptions & { cluster: string; id: string }) {
+  async start({ cluster, id, ...options }: MemberOptions & { cluster: string; id: string }) {
     Object.assign(globalThis, { member: await startMember(cluster, id, options) });
   },
   webrtc,
