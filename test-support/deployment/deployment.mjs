@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { chromiumOptions, PUBLIC_STUN_HOST } from '../browsers/chromium-options.mjs';
+import { chromiumOptions } from '../browsers/chromium-options.mjs';
 import { addressOf, Network, SERVER_ADDRESS } from '../network/network.mjs';
 import { readSnippet } from '../snippet.mjs';
 import { Device } from './device.mjs';
@@ -28,7 +28,7 @@ export class Deployment {
   #devices = [];
   #lastHost = 0;
 
-  /** Starts the site, the Compose file's TURN server, and a stand-in for the public STUN server. */
+  /** Starts the site, the Compose file's TURN server, and a STUN server. */
   async start() {
     const scripts = await bundleScripts();
     this.#site.on('request', ({ url }, response) => {
@@ -52,10 +52,10 @@ export class Deployment {
   /**
    * Runs the README's command, in place of any earlier one.
    *
-   * @param {string[]} flags Additional arguments.
+   * @param {string[]} flags Additional arguments. A public origin needs `--stun` or `--turn`.
    * @param {Record<string, string>} variables
    */
-  async startSignaling(flags = [], variables = {}) {
+  async startSignaling(flags = ['--stun', `stun:${SERVER_ADDRESS}`], variables = {}) {
     const readme = readFileSync(pathOf('README.md'), 'utf8');
     const [, given] = /`npx @doyen\/signaling (--origins [^`]+)`/.exec(readme);
     const args = given.replace('http://localhost:5173', this.#origin).split(/\s+/);
@@ -86,7 +86,6 @@ export class Deployment {
     // The headless shell cannot hide a page.
     const options = chromiumOptions(
       '--no-proxy-server',
-      `--host-resolver-rules=MAP ${PUBLIC_STUN_HOST} ${SERVER_ADDRESS}`,
       // Pages get the APIs that they would have with HTTPS.
       `--unsafely-treat-insecure-origin-as-secure=${this.#origin}`,
     );

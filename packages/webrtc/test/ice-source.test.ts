@@ -2,15 +2,12 @@ import { expect, test, vi } from 'vitest';
 import { FakeSocket } from '../../signaling/test/fake-socket.ts';
 import { run, startScripted } from './scripted-server.ts';
 
-const DEFAULT = [{ urls: 'stun:stun.cloudflare.com:3478' }];
 const OWN = [{ urls: 'stun:own.example' }];
 const turn = (username: string) => [{ urls: 'turn:turn.example', username, credential: 'hunter2' }];
 const FAILED = { iceServers: [], hasIceFailed: true };
 const renewals = () => FakeSocket.last.sent.filter((text) => text.includes('renew'));
 
 test.each([
-  ['nothing configured', {}, {}, DEFAULT],
-  ['a host that only looks local', { signaling: 'ws://127.0.0.1.example/v1' }, {}, DEFAULT],
   ["the server's list", {}, { iceServers: OWN }, OWN],
   ['both lists', { iceServers: OWN }, { iceServers: turn('1') }, OWN],
   ['an empty option', { iceServers: [] }, { iceServers: OWN }, []],
@@ -26,6 +23,17 @@ test.each([
   FakeSocket.last.admit(ready);
   await addPeer();
   expect(lists).toEqual([expected]);
+});
+
+test.each([
+  ['a public host', {}],
+  ['a host that only looks local', { signaling: 'ws://127.0.0.1.example/v1' }],
+])('W15, W15a: uses no ICE server, and says so, if %s names none', async (_, options) => {
+  const { lists, faults, addPeer } = await startScripted(options);
+  FakeSocket.last.admit();
+  await addPeer();
+  expect(lists).toEqual([[]]);
+  expect(faults()).toEqual([expect.stringMatching(/^ice-servers-failed: .*--stun/)]);
 });
 
 test('W16: reports a failed provider once, keeps asking, and then redials immediately', async () => {

@@ -104,7 +104,7 @@ function refusalOf(act: () => unknown): [unknown, string] {
   throw new Error('expected a refusal');
 }
 
-it('W6: an explicitly undefined secret throws instead of opening the cluster', () => {
+it('W6c: an undefined secret throws instead of opening the cluster', () => {
   expect(() => webrtc({ signaling, secret: undefined as never })).toThrow(
     'webrtc(): secret is undefined',
   );

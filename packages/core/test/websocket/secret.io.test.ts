@@ -128,7 +128,7 @@ describe('a WebSocket between members that share a secret', () => {
   });
 });
 
-it('W6: an explicitly undefined secret throws instead of opening the cluster', () => {
+it('W6c: an undefined secret throws instead of opening the cluster', () => {
   expect(() => websocket({ secret: undefined as never })).toThrow(
     'websocket(): secret is undefined',
   );

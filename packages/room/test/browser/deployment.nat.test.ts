@@ -68,7 +68,7 @@ describe.runIf(canCreateNamespaces)("the README's code and command", { timeout: 
   describe('between two homes', () => {
     beforeEach(() => deployment.startSignaling());
 
-    it('W15: a seat is sold once and the job runs once, through the default STUN server', async () => {
+    it('W15: a seat is sold once and the job runs once, through the named STUN server', async () => {
       await meet(host, guest);
       await expect.poll(() => routesOf(guest), EVENTUALLY).toEqual(['WebRTC']);
       expect(await guest.evaluate('[...statuses]')).toEqual(['connected']);

@@ -15,7 +15,8 @@ export class Room extends durableRoom(optionsOf) {
   }
 
   async stored() {
-    return JSON.stringify([...(await this.ctx.storage.list())]);
+    const entries = [...(await this.ctx.storage.list())];
+    return JSON.stringify(entries.map((each) => (each[0] === 'doyen-deleted' ? 'marker' : each)));
   }
 
   async setEpoch(text) {

@@ -1,5 +1,6 @@
 // A room server that tests can inspect and inject faults into, over IPC. It stores its rooms in
 // `DATABASE_URL` or `DIRECTORY`.
+import { existsSync } from 'node:fs';
 import files from 'node:fs/promises';
 import path from 'node:path';
 import { createRoomServer } from '@doyen/room/node';
@@ -41,7 +42,8 @@ const storage = pool
   ? {
       async stored() {
         const text = 'select entry from doyen.entries union all select key from doyen.records';
-        return JSON.stringify((await pool.query(text)).rows);
+        const { rows } = await pool.query(text);
+        return JSON.stringify(rows.map((row) => (row.entry === '"deleted"' ? 'marker' : row)));
       },
       setEpoch: (_, text) =>
         pool.query('update doyen.records set record = $1', [Buffer.from(text)]),
@@ -49,7 +51,9 @@ const storage = pool
   : {
       async stored(room) {
         const read = (file) => files.readFile(file, 'utf8').catch(() => '');
-        return JSON.stringify(await Promise.all((await filesOf(room)).map(read)));
+        const contents = await Promise.all((await filesOf(room)).map(read));
+        const hasMarker = existsSync(path.join(DIRECTORY, `${room}.deleted`));
+        return JSON.stringify(hasMarker ? ['marker', ...contents] : contents);
       },
       setEpoch: (room, text) => files.writeFile(path.join(DIRECTORY, room, 'room'), text),
     };

@@ -10,7 +10,7 @@ import { startBalancer } from '../../../../test-support/network/balancer.mjs';
 import { createRoomServer } from '../../src/node/index.ts';
 import { prepareProgram } from '../node/process.ts';
 import { takeTickets } from '../node/tickets.ts';
-import { knock, SOON, visitorsOf } from '../server/site.ts';
+import { knock, ONLY_MARKER, SOON, visitorsOf } from '../server/site.ts';
 
 const ROOM = roomIdOf('list');
 const WITHOUT_CHECK: Plugin = {
@@ -291,7 +291,8 @@ test.concurrent('D43: any instance removes members and deletes a room', async (c
   await ann.actions.add('gone');
   expect(await other.ask('delete')).toBe(null);
   await expect(ann.actions.add('late')).rejects.toMatchObject({ code: 'removed' });
-  expect([await other.ask('stored'), (await owner.visit('bob')).value]).toEqual(['[]', []]);
+  expect(await other.ask('stored')).toBe(ONLY_MARKER);
+  await expect(owner.visit('bob')).rejects.toMatchObject({ code: 'removed' });
 });
 
 test.concurrent('D43: a removal outlasts a frozen owner, which then authorizes everyone again', async (context) => {

@@ -4,7 +4,7 @@ import { CLOSE } from '@doyen/core/internal/network';
 import { roomIdOf } from '@doyen/core/websocket';
 import { test } from 'vitest';
 import { createSecret } from '../../src/index.ts';
-import { knock, type Site, SOON, type StartSite } from './site.ts';
+import { knock, ONLY_MARKER, type Site, SOON, type StartSite } from './site.ts';
 
 interface Call {
   readonly value: string[];
@@ -197,6 +197,6 @@ export function applicationTests(start: StartSite): void {
     for (const room of [ann, bob])
       await expect(room.actions.add('late')).rejects.toMatchObject({ code: 'removed' });
     await expect.poll(() => site.ask('timers'), SOON).toBe(0);
-    expect([await callsOf(site), await site.ask('stored')]).toEqual([calls, '[]']);
+    expect([await callsOf(site), await site.ask('stored')]).toEqual([calls, ONLY_MARKER]);
   });
 }

@@ -1,7 +1,7 @@
 // Everything works in a room that has rested. Each test has a room of its own, because it ends the
 // rest.
 import { afterAll, beforeAll, test, vi } from 'vitest';
-import { type Lifetime, type Site, SOON, type StartSite } from './site.ts';
+import { type Lifetime, ONLY_MARKER, type Site, SOON, type StartSite } from './site.ts';
 import { tapWire } from './wire.ts';
 
 export const WITHIN_A_MINUTE = { timeout: 60_000, interval: 100 };
@@ -149,7 +149,7 @@ export function restTests(start: StartSite): void {
   });
 
   const deleting = prepareRoom();
-  test('D50: deleteRoom() stops every page, and leaves neither data nor timers', async ({
+  test('D50: deleteRoom() stops every page, and leaves a marker but no timers', async ({
     expect,
   }) => {
     const { site, ann, bob } = deleting();
@@ -160,7 +160,7 @@ export function restTests(start: StartSite): void {
       await expect(page.actions.add('late')).rejects.toMatchObject({ code: 'removed' });
     }
     await expect.poll(() => site.ask('timers'), SOON).toBe(0);
-    expect(await site.ask('stored')).toBe('[]');
+    expect(await site.ask('stored')).toBe(ONLY_MARKER);
   });
 
   const deploying = prepareRoom();

@@ -34,6 +34,8 @@ export type Site = Awaited<ReturnType<typeof startSite>>;
 export type StartSite = (context: Lifetime) => Promise<Site>;
 
 export const SOON = { timeout: 15_000, interval: 250 };
+/** What the `stored` command returns for a room that has nothing but the marker of its deletion. */
+export const ONLY_MARKER = '["marker"]';
 
 export const actions = {
   add: (list: string[], item: string) => list.push(item),

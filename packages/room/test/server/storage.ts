@@ -95,14 +95,14 @@ export function storageTests(start: StartSite): void {
     },
   );
 
-  test.concurrent('D6: a deleted room is empty until a device brings its copy back', async (context) => {
+  test.concurrent('D6b: with refill, a deleted room is empty until a device brings its copy back', async (context) => {
     const { expect } = context;
     const site = await start(context);
     const ann = await site.visit('ann');
     await ann.actions.add('kept');
     await ann.node.leave();
     expect(await site.ask('delete', crypto.randomUUID())).toContain('roomIdOf(cluster)');
-    await site.ask('delete');
+    await site.ask('deleteForRefill');
     await expect.poll(() => site.ask('timers'), SOON).toBe(0);
     expect(await site.ask('stored')).toBe('[]');
     const bob = await site.visit('bob');
