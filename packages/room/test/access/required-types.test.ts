@@ -24,6 +24,9 @@ test('W6c: a missing secret neither compiles nor runs, even on localhost', async
   // @ts-expect-error
   await expect(joinRoom({ ...room, signaling, server: signaling })).rejects.toThrow(UPGRADE_STEP);
 
+  // @ts-expect-error
+  await expect(joinRoom({ ...room, server: signaling, secrt: 'none' })).rejects.toThrow('secrt');
+
   const served: RoomOptions<object, Record<never, never>> = { ...room, server: signaling };
   await expect(joinRoom({ ...served, signal: AbortSignal.abort('ended') })).rejects.toBe('ended');
 });
