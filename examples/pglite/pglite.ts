@@ -7,6 +7,7 @@ const worker = inWorker<typeof factory>(
 );
 
 export const postgres = shared('postgres', worker, {
+  keyed: false, // one database, whoever is logged in
   idempotent: ['watch'],
   idleTimeoutMs: 600_000,
   openTimeoutMs: 60_000,

@@ -9,6 +9,7 @@ const worker = inWorker<typeof factory>(
 );
 
 export const database = shared('bank', worker, {
+  keyed: false, // one database, whoever is logged in
   version: migrations.length,
   idempotent: ['watch'],
 });

@@ -104,7 +104,7 @@ it("the site's own script can find the resource and call it", async () => {
   await page.addScriptTag({
     content: await bundle(`
       import { shared } from '@doyen/core/shared';
-      globalThis.stolen = shared('my-extension/settings', () => ({})).api.theme();`),
+      globalThis.stolen = shared('my-extension/settings', () => ({}), { keyed: false }).api.theme();`),
   });
   expect(await page.evaluate('stolen')).toEqual({ theme: 'dark' });
 });

@@ -36,7 +36,7 @@ export interface SocketExample extends App {
 const SNIPPET_PAGE = '<p id="status"></p><ul><li></li></ul>';
 const SNIPPET_SCOPE = `
   import { showStatus } from '../common/page.ts';
-  const url = location.origin.replace('http', 'ws');
+  const base = location.origin.replace('http', 'ws');
   const button = document.createElement('button');
   globalThis.gaps = 0;
   const refetch = () => gaps++;
@@ -107,7 +107,7 @@ function app(folder: string, handle: string) {
 function snippet(file: string, handle: string, mount = ''): SocketExample {
   const code = readSnippet(file, 'new WebSocket(').replace(
     /(['`])wss:\/\/example\.com/,
-    'url + $1',
+    'base + $1',
   );
   return {
     name: file,

@@ -31,7 +31,7 @@ it.each(Object.entries(STORES))("the leader reads a follower's token from %s", a
       const chat = shared('chat', async () => {
         const token = await load();
         return { token: () => token };
-      });
+      })('ada');
       chat.subscribe(({ status }) => (document.body.dataset.status = status));
       globalThis.logIn = async (token) => {
         await save(token);

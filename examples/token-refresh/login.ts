@@ -48,7 +48,6 @@ function manageToken({ key, previous: token, publish }: SharedContext<string>) {
 }
 
 export const login = shared('login', manageToken, {
-  keyed: true,
   initial: '',
   idempotent: ['renew'],
   // Remember the token between requests, even if nothing subscribes.

@@ -10,7 +10,6 @@ export const tables = shared(
     () => new Worker(new URL('./table-worker.ts', import.meta.url), { type: 'module' }),
   ),
   {
-    keyed: true,
     initial: { items: [], rows: [] },
     idempotent: ['add', 'change', 'remove', 'clear', 'insert', 'insertIfMissing'],
     workerHangTimeoutMs: 10_000,

@@ -21,7 +21,7 @@ async function connect(run: FeedContext<Order>) {
 }
 
 const compare = (a: string, b: string) => +a - +b; // if IDs grow
-export const orders = sharedFeed('orders', connect, { compare });
+export const orders = sharedFeed('orders', connect, { compare, keyed: false });
 // Every tab gets a snapshot, then each later order exactly once.
 orders.listen(showOrder, {
   async onGap({ signal }) {

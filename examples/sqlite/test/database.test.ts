@@ -100,7 +100,7 @@ it("with the guide's login, each user has their own rows", async () => {
   await context.route(new URL('database.ts', site.local[0]).href, async (route) => {
     const response = await route.fetch();
     const keyed = `const userId = location.hash.slice(1);
-      ${readSnippet('docs/guide/database.md', 'keyed: true')}`;
+      ${readSnippet('docs/guide/database.md', 'databaseOf(')}`;
     const body = (await response.text()).replace(/export const database = .*?\);/s, keyed);
     await route.fulfill({ response, body });
   });

@@ -46,7 +46,7 @@ export const orders = sharedFeed(
     changes.addEventListener('change', send);
     signal.onabort = () => changes.removeEventListener('change', send);
   },
-  { keyed: true, compare: (a, b) => Number(a) - Number(b) },
+  { compare: (a, b) => Number(a) - Number(b) },
 );
 
 export async function load(user: string, signal: AbortSignal, show: (list: Order[]) => void) {

@@ -206,6 +206,32 @@ it("the README's chat keeps one socket for all tabs, across a failover", async (
   expect(connections).toBe(2);
 });
 
+it("the README's chat gives Bob a socket of his own beside Ada's tab", async () => {
+  const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
+  onTestFinished(() => server.close());
+  await once(server, 'listening');
+  server.on('connection', (socket, { url }) => {
+    const user = new URL(String(url), 'ws://localhost').searchParams.get('user');
+    socket.send(`for ${user}`);
+    socket.on('message', (text) => socket.send(`${text} from ${user}`));
+  });
+  const url = `ws://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const snippet = readSnippet('README.md', "shared('chat'").replace('wss://example.com', url);
+  await write('ada.ts', `${LISTENING}\n${snippet}`);
+  await write('bob.ts', `${LISTENING}\n${snippet.replace("'ada'", "'bob'")}`);
+
+  const ada = await open('ada.ts');
+  await output(ada).toEqual(['for ada']);
+  const bob = await open('bob.ts');
+  await output(bob).toEqual(['for bob']);
+
+  await ada.dispatchEvent('body', 'click');
+  await output(ada).toEqual(['for ada', 'Hello from ada']);
+  await bob.dispatchEvent('body', 'click');
+  await output(bob).toEqual(['for bob', 'Hello from bob']);
+  await output(ada).toEqual(['for ada', 'Hello from ada']);
+});
+
 it("the guide's chat escapes its key and keeps its messages across a reconnect", async () => {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
   onTestFinished(() => server.close());
