@@ -231,16 +231,14 @@ export class Network {
   }
 
   /**
-   * Starts coturn on a cloud host, with the configuration and the arguments of the Compose file.
+   * Starts coturn with the configuration and the arguments of the Compose file. A host that is not
+   * a cloud host passes its public address as `localAddress`.
    */
-  startComposeTurn(host, secret) {
-    const variables = {
-      TURN_SECRET: secret,
-      EXTERNAL_IP: `${addressOf(host)}/10.0.${host}.2`,
-    };
+  startComposeTurn(host, secret, localAddress = `10.0.${host}.2`) {
+    const variables = { TURN_SECRET: secret, PUBLIC_IP: addressOf(host), LOCAL_IP: localAddress };
     const args = readFileSync(new URL('compose.yaml', DOCKER), 'utf8')
       .match(/(?<=^ +- )--.+/gm)
-      .map((arg) => arg.replace(/\$\{(\w+).*}/, (_, name) => variables[name]));
+      .map((arg) => arg.replace(/\$\{(\w+).*?}/g, (_, name) => variables[name]));
     const configuration = fileURLToPath(new URL('turnserver.conf', DOCKER));
     return this.#startCoturn(`host${host}`, ['-c', configuration, ...args]);
   }

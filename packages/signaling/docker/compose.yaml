@@ -4,9 +4,10 @@
 #   DOMAIN=signaling.example
 #   ORIGINS=https://app.example
 #   TURN_SECRET=<the output of `openssl rand -hex 32`>
-#   EXTERNAL_IP=203.0.113.7
+#   PUBLIC_IP=203.0.113.7
+#   LOCAL_IP=10.0.0.5
 #
-# If `ip address` shows only a private address, as on most cloud VMs, give both: EXTERNAL_IP=203.0.113.7/10.0.0.5
+# LOCAL_IP is the address that `ip address` shows. On most cloud VMs it is private, and elsewhere it equals PUBLIC_IP.
 services:
   proxy:
     image: caddy:2-alpine
@@ -37,7 +38,8 @@ services:
     volumes: ["./turnserver.conf:/etc/coturn/turnserver.conf:ro"]
     command:
       - --static-auth-secret=${TURN_SECRET}
-      - --external-ip=${EXTERNAL_IP:?public IPv4 address of this machine}
+      - --external-ip=${PUBLIC_IP:?public IPv4 address of this machine}/${LOCAL_IP}
+      - --allowed-peer-ip=${LOCAL_IP:?IPv4 address of its network interface}
     restart: always
 volumes:
   certificates:

@@ -4,41 +4,52 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { addressOf, Network } from '../../../test-support/network/network.mjs';
 import { canCreateNamespaces, coturn } from '../../../test-support/network/programs.mjs';
 
-const [SERVER, CLIENT, PEER] = [1, 2, 3];
+const [SERVER, CLIENT, PEER, PLAIN_SERVER] = [1, 2, 3, 4];
 const SECRET = 'shared-with-coturn';
 const TO_PEER = ['-e', addressOf(PEER)];
 
-describe.runIf(canCreateNamespaces).concurrent("the Compose file's coturn, on a cloud VM", () => {
+describe.runIf(canCreateNamespaces).concurrent("the Compose file's coturn", () => {
   let network: Network;
-  let turn: { kill(): Promise<void> };
+  const turns: { kill(): Promise<void> }[] = [];
   let tools: string;
 
   beforeAll(async () => {
     network = new Network();
     network.addCloudHost(SERVER);
-    for (const id of [CLIENT, PEER]) network.addHost(id);
-    turn = await network.startComposeTurn(SERVER, SECRET);
+    for (const id of [CLIENT, PEER, PLAIN_SERVER]) network.addHost(id);
+    turns.push(await network.startComposeTurn(SERVER, SECRET));
+    turns.push(await network.startComposeTurn(PLAIN_SERVER, SECRET, addressOf(PLAIN_SERVER)));
     tools = path.dirname(String(await coturn.find()));
     network.spawn(PEER, [path.join(tools, 'turnutils_peer'), '-L', addressOf(PEER)]);
   });
 
   afterAll(async () => {
-    await turn?.kill();
+    await Promise.all(turns.map((turn) => turn.kill()));
     network?.close();
   });
 
   /** Sends a message through a relay with coturn's own test client, and returns its report. */
-  function relay(flags: string[], secret = SECRET): Promise<string> {
+  function relay(flags: string[], { secret = SECRET, server = SERVER } = {}): Promise<string> {
     const client = [path.join(tools, 'turnutils_uclient'), '-v', '-c', '-n', '1', '-W', secret];
-    return text(network.spawn(CLIENT, [...client, ...flags, addressOf(SERVER)]).stdout);
+    return text(network.spawn(CLIENT, [...client, ...flags, addressOf(server)]).stdout);
   }
 
-  it.each([
-    ['a public peer', TO_PEER],
-    ['a public peer, for a client on TCP', ['-t', ...TO_PEER]],
-    ['another of its relays', ['-y']],
-  ])('relays to %s', async (_, flags) => {
-    expect(await relay(flags)).toMatch(/tot_send_msgs=([1-9]), tot_recv_msgs=\1/);
+  describe.each([
+    { place: 'behind 1:1 NAT', server: SERVER },
+    { place: 'on a public address', server: PLAIN_SERVER },
+  ])('$place', ({ server }) => {
+    it.each([
+      ['UDP', []],
+      ['TCP', ['-t']],
+    ])('relays between its own clients on %s, and to no other host', async (_, flags) => {
+      const between = await relay([...flags, '-y'], { server });
+      expect(between).toMatch(/tot_send_msgs=([1-9]), tot_recv_msgs=\1/);
+      expect(await relay([...flags, ...TO_PEER], { server })).toContain('error 403');
+    });
+  });
+
+  it('relays to no IPv6 address, even a global one of its own', async () => {
+    expect(await relay(['-e', `2001:db8::${SERVER}`])).toContain('error 403');
   });
 
   it.each([
@@ -61,6 +72,6 @@ describe.runIf(canCreateNamespaces).concurrent("the Compose file's coturn, on a 
   });
 
   it('refuses credentials from another secret', async () => {
-    expect(await relay(TO_PEER, 'wrong')).toContain('Cannot complete Allocation');
+    expect(await relay(TO_PEER, { secret: 'wrong' })).toContain('Cannot complete Allocation');
   });
 });
