@@ -18,7 +18,13 @@ export function openCheckpoints(url) {
 }
 
 async function httpCheckpoints(url) {
-  const fence = httpFence({ url });
+  const fence = httpFence({
+    url,
+    fetch(request) {
+      request.headers.set('authorization', `Bearer ${process.env.STORE_TOKEN}`);
+      return fetch(request);
+    },
+  });
   return {
     fence,
     async read() {

@@ -7,6 +7,8 @@ import { fileStore } from '@doyen/core/store';
 import { CLUSTER } from './job.mjs';
 
 const [folder, option] = process.argv.slice(2);
+const { STORE_TOKEN } = process.env;
+if (!STORE_TOKEN) throw new Error('Set STORE_TOKEN to the random string that the workers have.');
 
 const fence =
   option === '--unfenced'
@@ -21,8 +23,12 @@ const fence =
 const file = fileStore(path.join(folder, 'checkpoint'));
 const KEY = 'checkpoint';
 
+/** Anyone can make up a higher fencing token, so only the workers may send one. */
+const authorize = ({ headers }) =>
+  !headers['doyen-fence'] || headers.authorization === `Bearer ${STORE_TOKEN}`;
+
 // The guard serializes writes. It checks each token and persists the high-water mark first.
-const guarded = nodeGuard({ fence, maxBodyBytes: 16 * 1024 }, handle);
+const guarded = nodeGuard({ fence, authorize, maxBodyBytes: 16 * 1024 }, handle);
 
 /**
  * @param {import('node:http').IncomingMessage} request

@@ -9,5 +9,6 @@ import { WebSocket } from 'ws';
  * @param {string} signaling - The signaling server's URL.
  */
 export function createTransport(signaling) {
-  return webrtc({ signaling, rtc, WebSocket });
+  const { SECRET = '' } = process.env; // from createSecret(), and the same for every worker
+  return webrtc({ signaling, secret: SECRET, rtc, WebSocket });
 }

@@ -1,4 +1,5 @@
 import { fork } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -25,7 +26,7 @@ export class Processes {
 
   /** Starts a process that reports over its IPC channel. */
   start(name, script, args = []) {
-    const child = fork(script, args);
+    const child = fork(script, args, { env: { ...process.env, ...SECRETS } });
     this.#children.set(name, child);
     child.on('message', (/** @type {object} */ report) => this.note({ by: name, ...report }));
     child.once('exit', (code, signal) => {
@@ -96,3 +97,7 @@ export class Processes {
     for (const child of this.#children.values()) child.kill('SIGKILL');
   };
 }
+
+const randomSecret = () => randomBytes(32).toString('base64url');
+/** The secret of the workers' cluster, and their password for the checkpoint store. */
+const SECRETS = { SECRET: randomSecret(), STORE_TOKEN: randomSecret() };
