@@ -30,16 +30,14 @@ const LIMITS = { joinsPerIpPerMin: 1_000, maxSocketsPerIp: 256 };
 
 /**
  * Serves the built pages, or their sources with `dev`. Uses the first free port starting at `port`;
- * 0 picks any port. Pages on a LAN address use the public STUN server only with `hasStun`.
+ * 0 picks any port.
  *
- * @param {{ port?: number, dev?: boolean, hasStun?: boolean }} [options]
+ * @param {{ port?: number, dev?: boolean }} [options]
  * @returns {Promise<DemoServer>}
  */
-export async function startDemo({ port = 5173, dev = false, hasStun = false } = {}) {
-  const signaling = new SwitchableSignaling({
-    limits: LIMITS,
-    ...(!hasStun && { iceServers: [] }),
-  });
+export async function startDemo({ port = 5173, dev = false } = {}) {
+  // The demo's members share a network, so they need no STUN server.
+  const signaling = new SwitchableSignaling({ limits: LIMITS, iceServers: [] });
   const site = dev ? await developmentSite(port) : await builtSite(port);
   if (!site.httpServer) throw new Error('Cannot start the demo: Vite created no HTTP server.');
   const feed = new FeedServer();

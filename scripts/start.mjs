@@ -38,7 +38,7 @@ async function serve({ dev }) {
   // Imported lazily, because its dependencies may have just been installed.
   const file = path.join(root, 'demo/server.mjs');
   const { startDemo } = await import(pathToFileURL(file).href);
-  const demo = await startDemo({ port: Number(process.env.PORT || PORT), dev, hasStun: true });
+  const demo = await startDemo({ port: Number(process.env.PORT || PORT), dev });
   stopOnSignal(demo);
   console.log(`\nDoyen\n`);
   for (const url of demo.local) console.log(`  this machine    ${url}`);

@@ -15,7 +15,8 @@ addEventListener('hashchange', () => location.reload());
 try {
   mount(
     byId('poker'),
-    { cluster: `poker-${nameIn(url)}`, signaling: socketUrl(url, 'v1') },
+    // The demo's rooms are public, so that anyone on the network can join by name.
+    { cluster: `poker-${nameIn(url)}`, secret: 'none', signaling: socketUrl(url, 'v1') },
     showFailure,
   );
 } catch (error) {

@@ -7,8 +7,12 @@ const PEERS = ['ws://a', 'ws://b', 'ws://c'];
 const ALARM_MS = 5000;
 
 export class Replica extends DurableObject {
-  // The objects dial each other through their binding, so no outsider can connect.
-  transport = websocket({ url: PEERS, WebSocket: socketClassFor(this.env.REPLICAS) });
+  // The objects dial each other through their binding, which no outsider can reach, so they need no secret.
+  transport = websocket({
+    url: PEERS,
+    secret: 'none',
+    WebSocket: socketClassFor(this.env.REPLICAS),
+  });
   /** @type {Promise<void> | undefined} */
   running;
 

@@ -15,6 +15,7 @@ const room = await joinRoom({
   cluster: 'cinema',
   server: `${origin}/rooms`,
   signaling: `${origin}/v1`,
+  secret: 'none', // both servers check the token and the room
   token: () => token,
   user: token.split('.')[0] || 'guest', // must be the user that authorize returns
 }).catch((error) => {

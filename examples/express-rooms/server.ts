@@ -101,7 +101,6 @@ app.post('/api/boards/:id/cards', ownerOnly, async (request, response) => {
 });
 
 app.delete('/api/boards/:id', ownerOnly, async (request, response) => {
-  // Deny everyone first, or the next device to connect would bring its copy back.
   await list.remove(request.params.id);
   // This rejects after about 10 s of an outage. If you have a job queue, retry it there.
   await rooms.deleteRoom(roomIdOf(request.params.id));

@@ -1,11 +1,12 @@
-import { joinRoom } from '@doyen/room';
+import { joinRoom, secretFromUrl } from '@doyen/room';
 import { attempt, element } from '../common/page.ts';
 import { answerQuestions } from './host.ts';
 import { definition } from './questions.ts';
 
 const room = await joinRoom({
   ...definition,
-  cluster: 'questions', // public, until you add a secret
+  cluster: 'questions',
+  secret: secretFromUrl(), // the page's link is now the invitation
   signaling: `${location.origin.replace('http', 'ws')}/v1`,
 });
 

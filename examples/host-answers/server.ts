@@ -8,7 +8,8 @@ const answers = new Map<string, Promise<string>>();
 
 /** Introduces the browsers to each other. It never sees the state. */
 export function attach(server: Server): void {
-  createSignalingServer().attach(server);
+  const { STUN } = process.env; // needed outside a private network
+  createSignalingServer(STUN ? { iceServers: [{ urls: STUN }] } : {}).attach(server);
 }
 
 /** Stands in for a slow API, such as a language model. */

@@ -12,7 +12,7 @@ import './poker.css';
  */
 export function mount(
   element: Element,
-  room: { cluster: string; signaling: string },
+  room: { cluster: string; secret: string; signaling: string },
   onUncaughtError: (error: unknown) => void,
 ): void {
   const user = new URLSearchParams(location.search).get('player');

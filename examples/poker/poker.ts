@@ -36,7 +36,8 @@ const initial: Poker = {
 };
 
 export type PokerRoom = Awaited<ReturnType<typeof joinPoker>>;
-export type PokerOptions = Omit<RoomOptions<Poker, never>, 'initial' | 'actions' | 'overwrite'>;
+type Settings = Omit<RoomOptions<Poker, never>, 'initial' | 'actions' | 'overwrite'>;
+export type PokerOptions = Settings & { secret: string };
 
 export const joinPoker = (options: PokerOptions) => joinRoom({ ...options, ...definition });
 

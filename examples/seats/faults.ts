@@ -22,5 +22,5 @@ export function addFaultButtons(node: DoyenNode): void {
 /** Goes offline first, so that the host cannot say goodbye or hand over. */
 function die(): void {
   network.isOffline = true;
-  location.replace('killed.html');
+  location.replace(`killed.html${location.hash}`);
 }

@@ -8,8 +8,9 @@ import { hasWebRtc, signaling } from './network.ts';
 
 export async function connect(room: string, doc: Doc) {
   // Elect a leader among tabs, and across browsers.
+  const secret = 'none'; // anyone may edit this demo's text
   const transport = hasWebRtc
-    ? combine(broadcastChannel(), webrtc({ signaling }))
+    ? combine(broadcastChannel(), webrtc({ signaling, secret }))
     : broadcastChannel();
   const node = await join({ cluster: `text/${room}`, transport });
 

@@ -53,7 +53,7 @@ export class Member {
 
     // Members in one tab need no STUN server to find each other.
     const signaling = socketUrl(new URL(location.href), 'v1');
-    const transport = faults(webrtc({ signaling, iceServers: [] }));
+    const transport = faults(webrtc({ signaling, secret: 'none', iceServers: [] }));
     const node = await join({ cluster: name, id: this.name, transport, signal, ...this.#options });
     this.#transport = transport;
     this.node = node;

@@ -14,7 +14,8 @@ test('a new host gets the answer that the previous one was waiting for', async (
   const [host, guest] = [await browser.newPage(), await browser.newPage()];
   await host.goto(String(site.local[0]));
   await host.waitForSelector('[data-leader=true]');
-  await guest.goto(String(site.local[0]));
+  await host.waitForURL(/#room=/);
+  await guest.goto(host.url());
   await guest.waitForSelector('[data-leader=false]');
 
   // The first host never receives its response, however slowly this test runs.

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { createSecret } from '@doyen/room';
 import type { BrowserContext, Page } from 'playwright-core';
 import { expect, vi } from 'vitest';
 import type { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
@@ -8,6 +9,7 @@ import type { Customer, Report } from './page.ts';
 
 declare const customer: Customer;
 
+const SECRET = createSecret();
 const html = readFileSync(new URL('../index.html', import.meta.url), 'utf8');
 const app = await bundleApp(new URL('page.ts', import.meta.url), {
   html: () => html.replace('main.ts', 'page.js'),
@@ -44,7 +46,7 @@ export class Room {
     page.on('pageerror', ({ message }) =>
       this.#reports.push({ type: 'error', owner: '', message }),
     );
-    await page.goto(this.#site.origin);
+    await page.goto(`${this.#site.origin}/#room=${SECRET}`);
     await page.waitForFunction('globalThis.customer !== undefined');
     this.pages.push(page);
     return page;

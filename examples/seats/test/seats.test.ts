@@ -1,3 +1,4 @@
+import { createSecret } from '@doyen/room';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { importServer, serve } from '../../common/serve.mjs';
@@ -9,7 +10,7 @@ describe('seat booking in the tabs of one browser', () => {
 
   beforeAll(async () => {
     site = await serve('seats', { port: 0, ...(await importServer('seats')) });
-    tabs = await Tabs.launch(String(site.local[0]));
+    tabs = await Tabs.launch(`${site.local[0]}#room=${createSecret()}`);
   });
 
   afterAll(async () => {
