@@ -374,14 +374,19 @@ test.each([
 });
 
 test(
-  'S23: the server in docs/guide/deployment.md checks tokens and issues TURN credentials',
+  'S23: the server in docs/guide/deployment.md checks tokens and rooms, and issues TURN credentials',
   LIMIT,
   async () => {
     // The token says how the application responds. A redirect leads to a valid session.
     const app = createServer(({ url, headers }, response) => {
       const token = url === '/session' ? headers.authorization?.slice('Bearer '.length) : 'good';
       if (token === 'hang') return;
-      const body = { html: '<!doctype html>', empty: '{}' }[`${token}`] ?? '{"user":"ada"}';
+      const bodies = {
+        html: '<!doctype html>',
+        empty: '{}',
+        bob: '{"user":"bob","clusters":["mail-bob"]}',
+      };
+      const body = bodies[token as 'html'] ?? '{"user":"ada","clusters":["mail-ada"]}';
       response.writeHead(Number(token) || 200, { location: '/login' }).end(body);
     });
     await new Promise<void>((resolve) => app.listen(0, '127.0.0.1', resolve));
@@ -394,12 +399,12 @@ test(
       TURN,
       TURN_SECRET: 'secret',
     });
-    const url = `${await waitForOutput(/(ws:\S+)/)}/rooms/${ROOM}`;
+    const url = `${await waitForOutput(/(ws:\S+)/)}/rooms/${roomIdOf('mail-ada')}`;
     const headers = { origin: APP, 'x-forwarded-for': '192.0.2.1' };
     const { iceServers } = await new RawSocket(url, { headers }).enter({ token: 'good' });
     const credential = expect.stringMatching(/^[\w+/]{27}=$/);
     expect(iceServers).toEqual([{ urls: [TURN], username: expect.any(String), credential }]);
-    const tokens = ['401', '403', '302', 'html', 'empty', '500', 'hang'];
+    const tokens = ['bob', '401', '403', '302', 'html', 'empty', '500', 'hang'];
     const closeCodes = tokens.map(async (token, at) => {
       const outsider = new RawSocket(url, {
         headers: { ...headers, 'x-forwarded-for': `192.0.2.1${at}` },
@@ -410,7 +415,7 @@ test(
       expect(outsider.received.map(({ type }) => type)).not.toContain('ready');
       return code;
     });
-    expect(await Promise.all(closeCodes)).toEqual([4401, 4401, 1013, 1013, 1013, 1013, 1013]);
+    expect(await Promise.all(closeCodes)).toEqual([4401, 4401, 4401, 1013, 1013, 1013, 1013, 1013]);
     child.kill('SIGTERM');
     expect(await exited).toBe(0);
     app.closeAllConnections();

@@ -56,8 +56,9 @@ async function bundleWithEdit(source: string, name: string): Promise<string> {
   return outputFiles[0]?.text ?? '';
 }
 
-async function open(script: string): Promise<Page> {
+async function open(script: string, link = ''): Promise<Page> {
   const tab = await openTab();
+  await tab.evaluate((url) => history.replaceState(null, '', url), link);
   await tab.evaluate((code) => app.run(code), script);
   return tab;
 }
@@ -98,7 +99,7 @@ test('M18b: a lone host keeps its room when it opens a second tab with the same 
   const host = await open(script);
   await bid(host, 1);
   const refused = host.waitForEvent('console', (message) => message.text().includes('Two nodes'));
-  const second = await open(script);
+  const second = await open(script, host.url());
   await refused;
   await bid(host, 2);
   await shows(host, 'Bid 3');

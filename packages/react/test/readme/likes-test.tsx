@@ -1,7 +1,7 @@
 // @vitest-environment jsdom
 import { fakeTabs } from '@doyen/core/testing';
 import { useRoom } from '@doyen/react/room';
-import { defineRoom, joinRoom } from '@doyen/room';
+import { createSecret, defineRoom, joinRoom } from '@doyen/room';
 import { render, screen } from '@testing-library/react';
 import { onTestFinished, test } from 'vitest';
 
@@ -9,8 +9,9 @@ const likes = defineRoom({
   initial: [] as string[],
   actions: { like: (draft, _, call) => draft.push(call.from.user) },
 });
+const secret = createSecret();
 const joinLikes = (options: { cluster: string; user?: string }) =>
-  joinRoom({ secret: 'none', ...options, ...likes, signaling: 'wss://signal.example/v1' });
+  joinRoom({ ...options, ...likes, secret, signaling: 'wss://signal.example/v1' });
 const Likes = () => <p>{useRoom('likes', joinLikes)?.preview.join()}</p>;
 
 test("shows another member's like", async () => {

@@ -141,6 +141,22 @@ describe.runIf(canCreateNamespaces)("the README's code and command", { timeout: 
     expect([...host.log, ...guest.log]).toEqual([]);
   });
 
+  it('S31: with --turn, a home that needs no relay reaches a guest who does', async () => {
+    await deployment.startSignaling(['--turn', TURN_ADDRESS], { TURN_SECRET });
+    setNats('home', 'office');
+    await meet(host, guest);
+    for (const device of [host, guest])
+      await expect.poll(() => routesOf(device), EVENTUALLY).toEqual(['TURN']);
+    expect([...host.log, ...guest.log]).toEqual([]);
+  });
+
+  it('S31: with --turn, two homes still connect directly', async () => {
+    await deployment.startSignaling(['--turn', TURN_ADDRESS], { TURN_SECRET });
+    await meet(host, guest);
+    await expect.poll(() => routesOf(guest), EVENTUALLY).toEqual(['WebRTC']);
+    expect([...host.log, ...guest.log]).toEqual([]);
+  });
+
   it('R24, W12: without TURN, guests who need it are provisional and learn why', async () => {
     await deployment.startSignaling();
     setNats('home', 'symmetric');

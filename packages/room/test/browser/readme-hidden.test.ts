@@ -76,7 +76,11 @@ describe.concurrent('the README in hidden tabs', { timeout: 180_000 }, () => {
   test('B3, J1: the job among devices keeps its pace, and leaves a device that hangs', async () => {
     const snippet = jobAmongDevices(job) + hasLeader;
     const leader = await startHidden(snippet);
-    const followers = await Promise.all([startHidden(snippet), startHidden(snippet)]);
+    const url = (await leader.page.evaluate('location.href')) as string;
+    const followers = await Promise.all([
+      startHidden(snippet, { url }),
+      startHidden(snippet, { url }),
+    ]);
     await sleep(RECENTLY_HIDDEN_MS);
     await expectFailover(leader, followers);
   });

@@ -29,7 +29,7 @@ const PLACES = [
   {
     where: 'devices',
     snippet: jobAmongDevices(JOB),
-    open: (browser: ChromiumFixture) => browser.openDevice(),
+    open: (browser: ChromiumFixture, link?: string) => browser.open(link, crypto.randomUUID()),
   },
 ];
 
@@ -38,7 +38,7 @@ async function startThree({ snippet, open }: (typeof PLACES)[number]) {
   const content = await bundle(snippet + READY);
   const pages: Page[] = [];
   for (let count = 0; count < 3; count += 1) {
-    const page = await open(browser);
+    const page = await open(browser, pages[0]?.url());
     await importFromApp(page, content);
     await page.waitForFunction('app.hasStarted && app.hasLeader');
     pages.push(page);
@@ -80,6 +80,16 @@ test.each(PLACES)(
   },
   120_000,
 );
+
+test("W6c: two users who open the README's block for devices each run their own job", async () => {
+  const browser = await launch();
+  const content = await bundle(jobAmongDevices(JOB));
+  for (const user of [await browser.openDevice(), await browser.openDevice()]) {
+    await importFromApp(user, content);
+    await expect.poll(() => workOn(user), EVENTUALLY).toContain('checked');
+  }
+  expect(browser.pageErrors).toEqual([]);
+});
 
 /** Lets the test open each page after the previous one has found its leader. */
 const READY = 'void leadership.waitForLeader().then(() => (app.hasLeader = true));';

@@ -32,7 +32,7 @@ async function serve(worker: string, vars: Record<string, string> = {}, definiti
   return { port: workerd.port, kill: () => workerd.kill() };
 }
 
-test("D4: the guide's private room needs no login server", async () => {
+test("D4: the guide's private room needs no login server, and a room without a secret is refused", async () => {
   const site = { ...(await serve(WORKER)), origin: 'http://localhost:5173' };
   const notify = vi.fn();
   const visit = (secret: string) =>
@@ -45,6 +45,7 @@ test("D4: the guide's private room needs no login server", async () => {
   await (await visit(link)).buy('A1');
   expect(notify).toHaveBeenLastCalledWith('Seat taken');
   expect((await visit(createSecret())).value).toEqual({ sold: {} });
+  await expect(visit('none')).rejects.toMatchObject({ code: 'access-denied' });
 });
 
 test("D26: the guide's cinema sells nothing while its server is down", async () => {
@@ -81,7 +82,10 @@ test("D3c: the guide's login names the buyer, and asks the app about the room", 
 
 test("D27: the guide's board has an owner, an editor and a viewer", async () => {
   const board = snippet('// board.ts').replace('const board', 'const cinema');
-  const worker = WORKER.replace('() => true', '({ token }) => ({ user: token })');
+  const worker = WORKER.replace(
+    '({ cluster }) => cluster === undefined',
+    '({ token }) => ({ user: token })',
+  );
   const { port } = await serve(worker, {}, board);
   const { code } = await transform(board.replace(/^import .*|^export /gm, ''), { loader: 'ts' });
   const definition = new Function('defineRoom', `${code}; return cinema;`)(defineRoom);

@@ -12,6 +12,11 @@ import { GUIDE, open, snippet, withDefinition } from '../server/guide.ts';
 import { createFolder, SOON } from '../server/site.ts';
 import { FOR_NODE } from './process.ts';
 
+const FIRST_SERVER = snippet('// server.js').replace(
+  'await rooms.listen({ port: 8787 })',
+  'console.log((await rooms.listen()).port)',
+);
+
 /** Bundles a server that prints its port first, and returns a function that starts it. */
 async function prepare(context: TestContext, code: string) {
   const cwd = realpathSync(createFolder(context));
@@ -32,11 +37,7 @@ async function prepare(context: TestContext, code: string) {
 }
 
 test("D40: the guide's cinema needs no setup, and keeps a sold seat through a kill -9", async (context) => {
-  const server = snippet('// server.js').replace(
-    'await rooms.listen({ port: 8787 })',
-    'console.log((await rooms.listen()).port)',
-  );
-  const start = await prepare(context, server);
+  const start = await prepare(context, FIRST_SERVER);
   const [notify, secret] = [vi.fn(), createSecret()];
   async function buy(port: number) {
     const site = { port, origin: 'http://localhost:5173' };
@@ -54,6 +55,13 @@ test("D40: the guide's cinema needs no setup, and keeps a sold seat through a ki
   expect(notify.mock.calls).toEqual([['A1 is yours.'], ['Seat taken']]);
   expect(await second.end('SIGTERM')).toEqual([0, null]);
   expect(readdirSync(path.join(folder, 'lock'))).toEqual([]);
+});
+
+test("D4: the guide's first server refuses a room without a secret", async (context) => {
+  const { port } = await (await prepare(context, FIRST_SERVER))();
+  const site = { port, origin: 'http://localhost:5173' };
+  const opening = open('secretFromUrl()', site, { secretFromUrl: () => 'none' });
+  await expect(opening).rejects.toMatchObject({ code: 'access-denied' });
 });
 
 /** Any listener for a signal would have to wait for the event loop, which this blocks. */
@@ -74,11 +82,9 @@ const APP = `
   import { createServer } from 'node:http';
   const serviceToken = 'secret';
   const sales = {};
-  const denied = new Set();
   const userOf = async (cookie) => cookie?.replace('user=', '');
-  const mayOpen = async (user, cluster) => user !== 'eve' && !denied.has(cluster);
+  const mayOpen = async (user) => user !== 'eve';
   const saveSales = async (cluster, count) => void (sales[cluster] = count);
-  const denyEveryone = async (cluster) => void denied.add(cluster);
   const routes = {
     '/sales': async () => sales,
     '/reserve': () => reserve('cinema', 'B2'),
@@ -112,5 +118,6 @@ test("D31, D32: the guide's login, dashboard, backend and deletion work together
   await expect.poll(() => get('/sales'), SOON).toEqual({ cinema: 2 });
   await get('/delete');
   await expect(ann.actions.buy('C3')).rejects.toMatchObject({ code: 'removed' });
+  await expect(visit('bob')).rejects.toMatchObject({ code: 'removed' });
   expect(await end('SIGINT')).toEqual([0, null]);
 });

@@ -85,8 +85,9 @@ export function buildRoutedApp(): Promise<RequestListener> {
   // WebKitGTK can lack WebRTC, so a server stands in for signaling.
   const auction = readSnippet('docs/guide/frameworks.md', 'function Auction')
     .replace('Auction() {', `Auction({ secret }) { ${naming}`)
+    .replace(', secretFromUrl }', ' }')
     .replaceAll("'auction'", 'name')
-    .replace(/signaling: '.*?'/, 'secret, server: sessionStorage.server')
+    .replace(/secret: secretFromUrl\(\), signaling: '.*?'/, 'secret, server: sessionStorage.server')
     .replace('Bid {preview.price + 1}', '$& {auction.pending ? "pending" : "saved"}');
   const route = guide('function RoomRoute').replace(/const wanted.*/, guide('// In RoomRoute'));
   const files = {

@@ -38,6 +38,7 @@ async function setUp(context: TestContext) {
   });
   const source = snippet('visibilitychange')
     .replace(/^import .*/gm, '')
+    .replace('secretFromUrl()', "'none'") // so that the test can read the room by its name
     .replace('5 * 60_000', `${HIDDEN_MS}`)
     .replace('wss://rooms.example/rooms', url);
   const { code } = await transform(DECLARE_CINEMA + source, { loader: 'ts' });
