@@ -2,8 +2,7 @@ import { defaultKeymap } from '@codemirror/commands';
 import { EditorView, keymap } from '@codemirror/view';
 import { combine, join } from '@doyen/core';
 import { broadcastChannel } from '@doyen/core/transport';
-import { secretFromUrl } from '@doyen/room';
-import { webrtc } from '@doyen/webrtc';
+import { secretFromUrl, webrtc } from '@doyen/webrtc';
 import { autosave, doyenProvider } from '@doyen/yjs';
 import { toHexString } from 'lib0/buffer';
 import { digest } from 'lib0/hash/sha256'; // crypto.subtle is missing on plain HTTP
@@ -38,7 +37,12 @@ new EditorView({
 
 const LABELS = { loading: 'Loading…', saving: 'Saving…', saved: 'Saved', error: 'Not saved' };
 const label = document.getElementById('status') as HTMLElement;
-const saving = autosave(provider, { url: `/documents/${id}` });
+// The id opens the document, so it goes in a header. Servers and proxies log URLs.
+const authorization = `Bearer ${id}`;
+const saving = autosave(provider, {
+  url: '/documents',
+  fetch: (url, init) => fetch(url, { ...init, headers: { ...init.headers, authorization } }),
+});
 saving.on('status', ({ status, error }) => {
   label.textContent = error ? `${LABELS.error} (${error.code})` : LABELS[status];
   label.className = status;

@@ -22,9 +22,12 @@ const readBody = express.raw({ limit: '4mb', inflate: false });
 app.use(express.static('dist'));
 
 // Anyone can create a document, and its link grants access. Check your login here.
-app.post(/^\/documents\/([0-9a-f]{64})$/, readBody, (request, response) => {
+app.post('/documents', readBody, (request, response) => {
+  const id = request.get('authorization')?.match(/^Bearer ([0-9a-f]{64})$/)?.[1];
+  if (!id) return response.sendStatus(401);
+
   // With an await between reading and storing, two saves could overwrite each other.
-  const file = `documents/${request.params[0]}`;
+  const file = `documents/${id}`;
   const isNew = !fs.existsSync(file);
   const merged = mergeSave(isNew ? untitled() : fs.readFileSync(file), request.body);
   if (!merged) return response.sendStatus(400);
@@ -33,7 +36,7 @@ app.post(/^\/documents\/([0-9a-f]{64})$/, readBody, (request, response) => {
   response.send(merged.reply);
 });
 
-const port = process.env.PORT ?? 3000;
+const { PORT = 3000, STUN } = process.env; // outside a private network, set STUN=stun:…
 const server = createServer(app);
-createSignalingServer().attach(server);
-server.listen(port, () => console.log(`Open http://localhost:${port}/ and share its link.`));
+createSignalingServer(STUN ? { iceServers: [{ urls: STUN }] } : {}).attach(server);
+server.listen(PORT, () => console.log(`Open http://localhost:${PORT}/ and share its link.`));

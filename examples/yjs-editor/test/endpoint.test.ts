@@ -14,8 +14,9 @@ beforeAll(async () => {
 });
 
 async function post(body: Uint8Array, { id = ID, type = 'application/octet-stream' } = {}) {
-  const init = { method: 'POST', headers: { 'content-type': type }, body: new Uint8Array(body) };
-  const response = await fetch(`${server.origin}/documents/${id}`, init);
+  const headers = { 'content-type': type, authorization: `Bearer ${id}` };
+  const init = { method: 'POST', headers, body: new Uint8Array(body) };
+  const response = await fetch(`${server.origin}/documents`, init);
   await response.arrayBuffer();
   return response.status;
 }
@@ -61,8 +62,8 @@ test('a bad request gets a 4xx, and changes nothing', async () => {
 
   expect(await post(body, { type: 'text/plain' })).toBe(400);
   expect(await post(new Uint8Array(5 * 1024 * 1024))).toBe(413);
-  for (const id of [`..%2F${ID}`, `${ID}%2F..%2Fx`, `${ID}.new`, `${ID}%0A`, 'a']) {
-    expect(await post(body, { id }), id).toBe(404);
+  for (const id of [`../${ID}`, `${ID}/../x`, `${ID}.new`, `${ID}%0A`, 'a', '']) {
+    expect(await post(body, { id }), id).toBe(401);
   }
   expect(files()).toEqual(before);
 });

@@ -1,4 +1,9 @@
+import { createHash } from 'node:crypto';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { createSecret } from '@doyen/webrtc';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import * as Y from 'yjs';
 import { closeDatabases } from '../../../test-support/browsers/close-databases.ts';
 import { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
 import { buildPages } from '../../common/serve.mjs';
@@ -43,6 +48,34 @@ test('the coordinator saves for everyone, and its successor after a crash', asyn
   await bob.type('!');
   await bob.sees({ ...SAVED, people: ['Bob · coordinator'] });
   expect(server.texts).toEqual(['Untitled\nHello!']);
+});
+
+test('no URL that a page requests opens the document', async () => {
+  const ada = await Person.open(browser, server.origin, 'Ada');
+  await ada.sees(SAVED);
+  const saving = ada.page.waitForRequest((request) => request.method() === 'POST');
+  await ada.type('Private');
+  await untilStored('Untitled\nPrivate');
+
+  const request = await saving;
+  expect(request.url()).toBe(`${server.origin}/documents`);
+  const headers = { 'content-type': 'application/octet-stream' };
+  const body = new Uint8Array(request.postDataBuffer() ?? []);
+  expect((await fetch(request.url(), { method: 'POST', headers, body })).status).toBe(401);
+});
+
+test('a link opens the file that is named after a hash of its secret', async () => {
+  const secret = createSecret();
+  const doc = new Y.Doc();
+  doc.getText('text').insert(0, 'Stored earlier');
+  mkdirSync(server.documents);
+  const name = createHash('sha256').update(`pad/${secret}`).digest('hex');
+  writeFileSync(path.join(server.documents, name), Y.encodeStateAsUpdate(doc));
+
+  const ada = await Person.open(browser, `${server.origin}/#room=${secret}`, 'Ada');
+  await ada.sees({ ...SAVED, text: 'Stored earlier' });
+  await ada.type('!');
+  await untilStored('Stored earlier!');
 });
 
 test('the last person’s text is saved as they close, and a later visitor gets it', async () => {
@@ -110,7 +143,7 @@ test('a page whose storage is blocked still saves, and takes no login page for a
   await ada.type('a');
   await untilStored('Untitled\na');
 
-  await ada.page.route('**/documents/*', (route) =>
+  await ada.page.route('**/documents', (route) =>
     route.fulfill({ contentType: 'text/html', body: '<h1>Log in</h1>' }),
   );
   await ada.type('b');

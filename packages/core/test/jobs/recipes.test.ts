@@ -204,7 +204,7 @@ async function runJob(
       sendDigest: request,
       db: { get: vi.fn(), set: vi.fn() },
       saving: { flush: vi.fn() },
-      id: 'notes',
+      authorization: 'Bearer notes',
     });
   }
   return requests;

@@ -34,7 +34,7 @@ import { Saver } from './saver.ts';
  * @returns The state of saving, which starts as `loading`.
  * @throws TypeError if an argument is invalid.
  * @example
- * const saving = autosave(provider, { url: `/documents/${id}` });
+ * const saving = autosave(provider, { url: `/documents/${id}` }); // which checks the login
  * saving.on('status', ({ status }) => (label.textContent = status));
  */
 export function autosave(

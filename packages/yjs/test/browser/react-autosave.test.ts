@@ -1,6 +1,7 @@
 // Runs the editor guide's React hook as printed, under StrictMode and behind a router.
 import { readFileSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
+import { createSecret } from '@doyen/core/websocket';
 import type { Page } from 'playwright-core';
 import { expect, onTestFinished, test } from 'vitest';
 import * as Y from 'yjs';
@@ -11,24 +12,26 @@ import { Site } from '../../../../test-support/site.ts';
 import { readSnippet } from '../../../../test-support/snippet.mjs';
 import { mergeSave } from '../../src/index.ts';
 
+const SECRETS = { one: createSecret(), two: createSecret() };
+
 const MAIN = `
-  import { useNode } from '@doyen/react';
-  import { createContext, StrictMode, useContext } from 'react';
+  import { StrictMode } from 'react';
   import { createRoot } from 'react-dom/client';
   import { createBrowserRouter, Link, RouterProvider, useParams } from 'react-router';
   import { useDocument } from './use-document.ts';
 
   globalThis.token = 'first';
   globalThis.documents = [];
-  const user = { id: 'ada', getToken: async () => token };
-  const NodeContext = createContext(null);
+  const user = { id: account.id, getToken: async () => account.token ?? token };
 
   function Editor() {
-    const open = useDocument(useContext(NodeContext), useParams().id, user);
+    const { id } = useParams();
+    const open = useDocument({ id, secret: account.secrets[id] ?? null }, user);
     if (!open) return null;
     const { provider: { doc }, saving } = open;
     documents.push(new WeakRef(doc));
     const text = doc.getText('text');
+    globalThis.read = () => text.toString();
     return <>
       <output>{saving.error?.code ?? saving.status}</output>
       <button onClick={() => text.insert(text.length, 'x')}>Type</button>
@@ -37,8 +40,7 @@ const MAIN = `
   }
 
   const router = createBrowserRouter([{ path: '/:id', element: <Editor /> }]);
-  const App = () => <NodeContext value={useNode('team')}><RouterProvider router={router} /></NodeContext>;
-  createRoot(document.querySelector('main')).render(<StrictMode><App /></StrictMode>);`;
+  createRoot(document.querySelector('main')).render(<StrictMode><RouterProvider router={router} /></StrictMode>);`;
 
 const KEEP_COPY = new URL('../../../../examples/yjs-editor/keep-copy.ts', import.meta.url);
 
@@ -69,20 +71,30 @@ const worker = await buildApp(
   '',
 );
 
+/** Bob edits the first document, and may not open the second, which Eve can only view. */
+const ROLES: Record<string, Record<string, 'editor' | 'viewer'>> = {
+  bob: { one: 'editor' },
+  eve: { two: 'viewer' },
+};
+
 async function start(serveApp = app) {
   const server = { token: 'first', documents: new Map<string, Uint8Array>() };
   const site = await Site.listen(async (request, response) => {
     const [, id] = /^\/documents\/(\w+)$/.exec(request.url ?? '') ?? [];
     if (!id) return serveApp(request, response);
     const body = await buffer(request).catch(() => new Uint8Array());
-    if (request.headers.authorization !== `Bearer ${server.token}`) {
-      return void response.writeHead(401).end();
-    }
+    const token = String(request.headers.authorization).replace('Bearer ', '');
+    if (token !== server.token && !ROLES[token]) return void response.writeHead(401).end();
 
+    const role = token === server.token ? 'editor' : ROLES[token]?.[id];
     const merged = mergeSave(server.documents.get(id) ?? null, body);
+    if (!role || (role === 'viewer' && merged?.isChanged))
+      return void response.writeHead(403).end();
     if (merged) server.documents.set(id, merged.stored);
     response.writeHead(merged ? 200 : 400).end(merged?.reply);
   });
+
+  site.startSignaling();
 
   const profiles = new DiskProfiles();
   const context = await profiles.newContext({ baseURL: site.origin });
@@ -100,12 +112,18 @@ async function start(serveApp = app) {
       Y.applyUpdate(doc, server.documents.get(id) ?? Y.encodeStateAsUpdate(doc));
       return doc.getText('text').toString();
     }, EVENTUALLY);
-  const open = async (path: string) => {
-    const tab = await context.newPage();
+  const open = async (
+    path: string,
+    account: object = { id: 'ada', secrets: SECRETS },
+    device = context,
+  ) => {
+    const tab = await device.newPage();
+    await tab.addInitScript(`globalThis.account = ${JSON.stringify(account)}`);
     await tab.goto(path);
     return tab;
   };
-  return { server, context, stored, open };
+  const newDevice = () => profiles.newContext({ baseURL: site.origin });
+  return { server, context, stored, open, newDevice };
 }
 
 const click = (tab: Page, text: string) => tab.getByText(text, { exact: true }).click();
@@ -154,6 +172,49 @@ test('Y53, Y57: an expired token is an error, and a refused document is saved at
   await tab.evaluate("token = 'third'");
   await click(tab, 'one');
   await stored('one').toBe('xx');
+});
+
+const textOf = (tab: Page) => expect.poll(() => tab.evaluate('globalThis.read?.()'), EVENTUALLY);
+
+test('a colleague who gets 403 for an open document neither reads nor writes it', async () => {
+  const { stored, open, newDevice } = await start();
+  const bobsAccount = { id: 'bob', token: 'bob', secrets: { one: SECRETS.one } };
+  const device = await newDevice();
+  const [adasOne, adasTwo] = [await open('/one'), await open('/two')];
+  await click(adasTwo, 'Type');
+  await stored('two').toBe('x');
+  // One of his tabs is beside hers, and the other is on a device of his own.
+  const refused = [await open('/two', bobsAccount), await open('/two', bobsAccount, device)];
+  for (const tab of refused) {
+    await statusOf(tab).toBe('access-denied');
+    await click(tab, 'Type');
+  }
+
+  // Without the endpoint, this text can only have come from a peer. So the two do meet.
+  await device.route('**/documents/one', (route) => route.abort());
+  const bobsOne = await open('/one', bobsAccount, device);
+  await click(adasOne, 'Type');
+  await textOf(bobsOne).toBe('x');
+
+  await click(adasTwo, 'Type');
+  await stored('two').toBe('xx');
+  await textOf(adasTwo).toBe('xx');
+  for (const tab of refused) await textOf(tab).toBe('x');
+});
+
+test("a viewer gets an open document's new text, and cannot change it", async () => {
+  const { stored, open, newDevice } = await start();
+  const ada = await open('/two');
+  const eve = await open('/two', { id: 'eve', token: 'eve', secrets: {} }, await newDevice());
+  await statusOf(eve).toBe('saved');
+  await click(ada, 'Type');
+  await textOf(eve).toBe('x');
+
+  await click(eve, 'Type');
+  await statusOf(eve).toBe('access-denied');
+  await click(ada, 'Type');
+  await stored('two').toBe('xx');
+  await textOf(ada).toBe('xx');
 });
 
 test('Y50: works in a worker', async () => {
