@@ -18,7 +18,7 @@ import type { ReadBody } from './request-bodies.ts';
  * @returns The guarded handler.
  * @throws TypeError or RangeError if an argument is invalid.
  * @example
- * const handle = fetchGuard({ fence }, async (request, token) => {
+ * const handle = fetchGuard({ fence, authorize: isReplica }, async (request, token) => {
  *   if (token) await save(await request.text());
  *   return new Response(await load());
  * });

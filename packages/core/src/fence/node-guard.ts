@@ -40,7 +40,7 @@ export interface NodeResponse {
  * sent) and rejects.
  * @throws TypeError or RangeError if an argument is invalid.
  * @example
- * const listener = nodeGuard({ fence }, async (request, response, guarded) => {
+ * const listener = nodeGuard({ fence, authorize: isReplica }, async (request, response, guarded) => {
  *   if (guarded) await save(guarded.body);
  *   response.end(await load());
  * });

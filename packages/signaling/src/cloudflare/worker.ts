@@ -32,7 +32,10 @@ export type { RoomNamespace } from './types.ts';
  * @returns A class for the worker to export. Its constructor throws a `TypeError` or `RangeError`
  * if an option is unknown or invalid.
  * @example
- * export class Room extends signalingRoom((env: Env) => ({ origins: [env.SITE] })) {}
+ * export class Room extends signalingRoom((env: Env) => ({
+ *   origins: [env.SITE],
+ *   iceServers: [{ urls: env.STUN }],
+ * })) {}
  */
 export function signalingRoom<Env = unknown>(
   options: (env: Env) => SignalingRoomOptions = () => ({}),

@@ -21,8 +21,8 @@ import type { FeedFactory, FeedOptions, SharedFeed } from './types.ts';
  * With `keyed: false`, it is the handle itself.
  * @throws TypeError or RangeError for an invalid argument.
  * @example
- * const orders = sharedFeed('orders', async ({ after, emit, fail, signal }) => {
- *   const socket = new WebSocket(`${url}?after=${encodeURIComponent(after ?? '')}`);
+ * const orders = sharedFeed('orders', async ({ key, after, emit, fail, signal }) => {
+ *   const socket = new WebSocket(`${urlFor(key)}?after=${encodeURIComponent(after ?? '')}`);
  *   socket.onmessage = ({ data }) => {
  *     const order = JSON.parse(data);
  *     emit(order, order.id);
