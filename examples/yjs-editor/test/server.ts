@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { mkdtemp, rm, symlink } from 'node:fs/promises';
+import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import * as Y from 'yjs';
@@ -16,9 +16,13 @@ export class Server {
   readonly #folder: string;
   #kill = async (): Promise<unknown> => undefined;
 
-  static async start(): Promise<Server> {
+  static async start(edit = (source: string) => source): Promise<Server> {
     const folder = await mkdtemp(path.join(tmpdir(), 'doyen-pad-'));
     await symlink(path.join(example, 'dist'), path.join(folder, 'dist'));
+    await symlink(path.join(example, 'node_modules'), path.join(folder, 'node_modules'));
+    const source = readFileSync(path.join(example, 'server.mjs'), 'utf8');
+    await writeFile(path.join(folder, 'server.mjs'), edit(source));
+
     const server = new Server(folder, await freePort());
     await server.resume();
     return server;
@@ -31,7 +35,7 @@ export class Server {
   }
 
   async resume(): Promise<void> {
-    const child = spawn(process.execPath, [path.join(example, 'server.mjs')], {
+    const child = spawn(process.execPath, ['server.mjs'], {
       cwd: this.#folder,
       env: { ...process.env, PORT: new URL(this.origin).port },
       stdio: ['ignore', 'pipe', 'ignore'],

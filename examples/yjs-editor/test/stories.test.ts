@@ -78,6 +78,34 @@ test('a link opens the file that is named after a hash of its secret', async () 
   await untilStored('Stored earlier!');
 });
 
+/** The changelog's route for pages that still put the id in the URL. */
+const OLD_ROUTE = String.raw`
+  app.post(/^\/documents\/([0-9a-f]{64})$/, (request, response, next) => {
+    request.headers.authorization = 'Bearer ' + request.params[0];
+    request.url = '/documents';
+    next();
+  });`;
+
+test('during a deploy, a page with the id in its URL saves beside a new one', async () => {
+  await server.close();
+  server = await Server.start((source) =>
+    source.replace('app.post(', (route) => OLD_ROUTE + route),
+  );
+  const { ada, bob } = await meet();
+  await ada.page.addScriptTag({
+    content: `const send = fetch;
+      fetch = (url, { headers: { authorization, ...headers }, ...init }) =>
+        send(url + '/' + authorization.slice('Bearer '.length), { ...init, headers });`,
+  });
+
+  const saving = ada.page.waitForResponse(/documents\/[0-9a-f]{64}$/);
+  await ada.type('Old');
+  expect((await saving).status()).toBe(200);
+  await bob.sees({ text: 'Untitled\nOld' });
+  await bob.type(' and new');
+  await untilStored('Untitled\nOld and new');
+});
+
 test('the last person’s text is saved as they close, and a later visitor gets it', async () => {
   const { ada, bob } = await meet();
   // This leaves only the request that a closing page sends.
