@@ -22,7 +22,7 @@ declare const statuses: string[];
 const EVENTUALLY = { timeout: 30_000 };
 const recipe = (file: string) => readSnippet('docs/guide/shared-worker.md', `// ${file}\n`);
 const CHAT = recipe('chat.ts');
-const withOptions = (options: string) => CHAT.replace('keyed: true', `keyed: true, ${options}`);
+const withOptions = (options: string) => CHAT.replace('{ initial:', `{ ${options}, initial:`);
 
 /**
  * Reports each run of the factory, which is one per term, and lets a test run code in the worker.
