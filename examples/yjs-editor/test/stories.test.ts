@@ -6,6 +6,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import * as Y from 'yjs';
 import { closeDatabases } from '../../../test-support/browsers/close-databases.ts';
 import { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
+import { readSnippet } from '../../../test-support/snippet.mjs';
 import { buildPages } from '../../common/serve.mjs';
 import { PATIENTLY } from '../../common/tabs.ts';
 import { Person } from './person.ts';
@@ -79,12 +80,7 @@ test('a link opens the file that is named after a hash of its secret', async () 
 });
 
 /** The changelog's route for pages that still put the id in the URL. */
-const OLD_ROUTE = String.raw`
-  app.post(/^\/documents\/([0-9a-f]{64})$/, (request, response, next) => {
-    request.headers.authorization = 'Bearer ' + request.params[0];
-    request.url = '/documents';
-    next();
-  });`;
+const OLD_ROUTE = readSnippet('CHANGELOG.md', 'request.params[0]');
 
 test('during a deploy, a page with the id in its URL saves beside a new one', async () => {
   await server.close();
