@@ -383,7 +383,7 @@ it('D47: restores a dump into an emptied database while the app runs', SLOW, asy
   const dump = await run('pg_dump');
 
   // The server finds its tables missing. It must not create them again, or the restore would fail.
-  for (const table of ['entries', 'records', 'claims', 'instances']) {
+  for (const table of ['entries', 'records', 'claims', 'instances', 'format']) {
     // Dropping them all in one statement could deadlock with a query that uses two of them.
     await psql(`drop table doyen.${table}`);
   }

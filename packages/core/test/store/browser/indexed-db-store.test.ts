@@ -197,7 +197,7 @@ describe('indexedDbStore() in Chromium', () => {
       (await app.openDatabase('foreign', 1, ['other'])).close();
       return Promise.all(['newer', 'foreign'].map((name) => app.write([1], null, name)));
     });
-    expect(outcomes).toEqual(['storage-failed: VersionError', 'storage-failed: NotFoundError']);
+    expect(outcomes).toEqual(['outdated-version', 'storage-failed: NotFoundError']);
   });
 
   it('Q1: an invalid record is reported as corrupt and preserved', async () => {
