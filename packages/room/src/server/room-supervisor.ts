@@ -145,13 +145,13 @@ export class RoomSupervisor {
 
   /** Removes everyone and gives up the room, so that another instance can delete it. */
   async vacate(): Promise<void> {
-    this.removeMembers(undefined);
+    this.#dismissVisitors();
     await Promise.all([this.#changes?.drain(), this.#stop('deleted', 0)]);
   }
 
   /** Resolves to `false`, and deletes nothing, if another instance has the room. */
   deleteRoom(options: DeleteOptions): Promise<boolean> {
-    this.removeMembers(undefined);
+    this.#dismissVisitors();
     const drained = this.#changes?.drain();
 
     return this.#runExclusive(async () => {
@@ -173,6 +173,16 @@ export class RoomSupervisor {
   close(): Promise<void> {
     for (const visitor of this.#visitors.values()) visitor.close(CLOSE.unavailable, RESTARTING);
     return this.#stop(RESTARTING, CLOSING_MS);
+  }
+
+  /**
+   * Pages that are waiting for a damaged room may have its last copies, which they would forget if
+   * they were removed. They reconnect instead, and then find a marker, or a room to refill (D6b).
+   */
+  #dismissVisitors(): void {
+    const waiting = this.#member ? [] : this.#visitorsAt('admitted');
+    for (const visitor of waiting) visitor.close(CLOSE.expired, 'access changed');
+    this.removeMembers(undefined);
   }
 
   /**

@@ -5,7 +5,7 @@ import { roomIdOf } from '@doyen/core/websocket';
 import { type TestContext, test, vi } from 'vitest';
 import { FolderStorage } from '../../src/node/folder.ts';
 import { createRoomServer } from '../../src/node/index.ts';
-import { createFolder, SOON, visitorsOf } from '../server/site.ts';
+import { actions, createFolder, SOON, visitorsOf } from '../server/site.ts';
 import { prepareProgram } from './process.ts';
 import { takeTickets } from './tickets.ts';
 
@@ -95,6 +95,45 @@ test.concurrent("D5: one room's damaged file closes only that room, and is left 
   await sleep(500);
   waiting.abort();
   expect([await refused, readFileSync(file, 'utf8')]).toEqual(['never shown', damaged]);
+});
+
+test.concurrent("D6b: a damaged room's advice restores it from a page that is waiting", async (context) => {
+  const { expect } = context;
+  const directory = createFolder(context);
+  const roomId = roomIdOf('list');
+  const options = { initial: [] as string[], actions, directory };
+  const first = createRoomServer({ ...options, authorize: () => true });
+  const { port } = await first.listen();
+  const { join, visit } = visitorsOf(port, context);
+  const ann = await visit('ann');
+  for (const item of ['one', 'two', 'three']) await ann.actions.add(item, { final: true });
+  await ann.node.leave();
+  await first.close();
+  const folder = path.join(directory, roomId);
+  const file = path.join(folder, String(readdirSync(folder).find((name) => /journal$/.test(name))));
+  writeFileSync(file, readFileSync(file, 'utf8').replace('one', 'eno'));
+
+  const errors: string[] = [];
+  let repair: Promise<void> | undefined;
+  const second = createRoomServer({
+    ...options,
+    onError: (error) => void errors.push(String(error)),
+    authorize() {
+      // Repair it while the page's next attempt has been admitted, and the room is being read.
+      if (errors.length === 0) return true;
+      setImmediate(() => (repair ??= second.deleteRoom(roomId, { refill: true })));
+      return true;
+    },
+  });
+  context.onTestFinished(() => second.close());
+  await second.listen({ port });
+  const returned = await join('ann');
+  context.onTestFinished(() => returned.leave());
+
+  await expect
+    .poll(async () => repair?.then(() => second.read(roomId)), SOON)
+    .toMatchObject({ value: ['one', 'two', 'three'] });
+  expect(errors[0]).toContain('deleteRoom(roomId, { refill: true })');
 });
 
 test.concurrent('D40: a room is released only after its last write, and takes no other', async (context) => {

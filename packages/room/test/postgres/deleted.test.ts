@@ -1,5 +1,5 @@
 // What an operator does around a deleted room.
-import { cpSync, readdirSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import pg from 'pg';
 import { afterAll, expect, type TestContext, test } from 'vitest';
@@ -82,4 +82,16 @@ test('D6a: a room that was deleted before an import stays closed', async (contex
   const { rooms, visit } = await start({ database });
   await expect(visit('ann')).rejects.toMatchObject({ code: 'removed' });
   await expect(rooms.deleteRoom(ROOM, { refil: true } as never)).rejects.toThrow('"refil"');
+});
+
+test('D6a: an import does not close a damaged room that was restored beside its marker', async (context) => {
+  const { directory, database, start, fill } = await setUp(context);
+  await fill({ directory });
+  const folder = path.join(directory, ROOM);
+  const file = path.join(folder, String(readdirSync(folder).find((name) => /journal$/.test(name))));
+  writeFileSync(file, `damage${readFileSync(file, 'utf8')}`);
+  writeFileSync(`${folder}.deleted`, '');
+  expect(await importRooms({ directory, database })).toMatchObject({ damaged: [ROOM] });
+
+  expect((await (await start({ database })).visit('ann')).status).toBe('connected');
 });

@@ -74,16 +74,22 @@ export async function startSite(platform: Platform, context: Lifetime) {
 export function visitorsOf(port: number, { onTestFinished }: Lifetime) {
   const host = `127.0.0.1:${port}`;
   const stores: Record<string, ReturnType<typeof memoryStore>> = {};
+
+  function join(user: string, options: Partial<RoomOptions<string[], typeof actions>> = {}) {
+    stores[user] ??= memoryStore();
+    return joinRoom({
+      secret: 'none',
+      ...{ cluster: 'list', server: `ws://${host}/rooms/`, token: () => user, WebSocket },
+      ...{ id: user, user, store: stores[user], initial: [] as string[], actions },
+      ...options,
+    });
+  }
+
   return {
     host,
-    async visit(user: string, options: Partial<RoomOptions<string[], typeof actions>> = {}) {
-      stores[user] ??= memoryStore();
-      const room = await joinRoom({
-        secret: 'none',
-        ...{ cluster: 'list', server: `ws://${host}/rooms/`, token: () => user, WebSocket },
-        ...{ id: user, user, store: stores[user], initial: [] as string[], actions },
-        ...options,
-      });
+    join,
+    async visit(...args: Parameters<typeof join>) {
+      const room = await join(...args);
       await room.ready();
       const events: string[] = [];
       room.node.addEventListener('fault', ({ code }) => events.push(code));
