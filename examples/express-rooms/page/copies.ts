@@ -47,8 +47,8 @@ export async function forgetBoard(user: string, id: string): Promise<void> {
     const room = opened.get(key) ?? (await join(user, { cluster: id, signal }));
     await room.forget();
   } catch (error) {
-    // `access-denied` means that the device has no copy, so there is nothing to delete.
-    if (Object(error).code !== 'access-denied') throw error;
+    // These codes mean that the device has no copy, so there is nothing to delete.
+    if (!['access-denied', 'removed'].includes(Object(error).code)) throw error;
   }
   opened.delete(key);
   localStorage.removeItem(key);

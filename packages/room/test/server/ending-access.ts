@@ -1,6 +1,8 @@
 // Deleted rooms and ended sessions. These also run on PostgreSQL.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { memoryStore } from '@doyen/core/store';
 import { test } from 'vitest';
+import { wrapStore } from '../../src/server/ownership.ts';
 import { SOON, type StartSite } from './site.ts';
 
 export function endingAccessTests(start: StartSite): void {
@@ -27,6 +29,27 @@ export function endingAccessTests(start: StartSite): void {
     await site.visit('ann');
     const bob = await site.visit('bob');
     await expect.poll(() => bob.value, SOON).toEqual(['private']);
+  });
+
+  test.concurrent('D6c: a page that returns to a deleted room can forget its copy', async (context) => {
+    const { expect } = context;
+    const site = await start(context);
+    const store = memoryStore();
+    const ann = await site.visit('ann', { store });
+    await ann.actions.add('private', { final: true });
+    await ann.node.leave();
+    await site.ask('delete');
+
+    // The server answers long before this disk does.
+    const slow = wrapStore(store, (operation) => sleep(300).then(operation));
+    const returned = await site.join('ann', { store: slow });
+    const failure = await new Promise((resolve) => {
+      returned.node.addEventListener('statechange', ({ error }) => error && resolve(error));
+    });
+    expect([failure, returned.value]).toMatchObject([{ code: 'removed' }, ['private']]);
+
+    await returned.forget();
+    await expect(site.join('ann', { store })).rejects.toMatchObject({ code: 'removed' });
   });
 
   test.concurrent('D3h: a page whose session has ended stops reading and writing', async (context) => {
