@@ -44,8 +44,12 @@ describe.each(['npm@10.9.11', 'npm@11.19.1'])('%s', (release) => {
       limitMs: INSTALL_MS,
     });
 
+  let firstNpx: { output: string };
+
   beforeAll(async () => {
     await succeed(npm(createProject(project), 'install', urlOf(repository)));
+    const exec = ['exec', '--offline', '--', '@doyen/signaling', '--version'];
+    firstNpx = await command('npx', ['-y', release, ...exec], quiet(project));
     // Every test thereby also shows that a later installation keeps the links.
     const others = ['react@19', 'yjs@13', 'pg@8', '@types/react@19', '@types/node@20'];
     await succeed(npm(project, 'install', ...others));
@@ -116,6 +120,10 @@ describe.each(['npm@10.9.11', 'npm@11.19.1'])('%s', (release) => {
     write('cinema.js', guide('// cinema.js'));
     write('server.js', `${guide('// server.js').replace('8787', '0')}\nawait rooms.close();`);
     expect(await succeed(run('server.js', [], project))).toContain('Rooms are saved in');
+  });
+
+  test('npx finds the signaling server before any other installation', () => {
+    expect(firstNpx.output.split('\n')).toContain(version);
   });
 
   test('starts the signaling server with npx, without the registry', async () => {
