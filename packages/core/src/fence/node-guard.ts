@@ -40,11 +40,11 @@ export interface NodeResponse {
  * sent) and rejects.
  * @throws TypeError or RangeError if an argument is invalid.
  * @example
- * const listener = nodeGuard({ fence, authorize: isReplica }, async (request, response, guarded) => {
+ * const guard = nodeGuard({ fence, authorize: isReplica }, async (request, response, guarded) => {
  *   if (guarded) await save(guarded.body);
  *   response.end(await load());
  * });
- * createServer((request, response) => listener(request, response).catch(console.error));
+ * createServer((request, response) => guard(request, response).catch(console.error));
  */
 export function nodeGuard<Request extends NodeRequest, Response extends NodeResponse>(
   options: GuardOptions<Request>,

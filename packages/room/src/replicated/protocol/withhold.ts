@@ -34,7 +34,7 @@ export function snapshotFor(recipient: string, snapshot: Snapshot, env: Trust): 
   return { ...snapshot, callers, log: { ...log, chunks: Object.fromEntries(chunks) } };
 }
 
-/** Whether a call is a blank. Its replay would fail, and make the real call look like a duplicate. */
+/** Whether a call is a blank. Its replay would fail, and make the real call seem a duplicate. */
 export const isWithheld = ({ name }: LoggedCall): boolean => /^ +$/.test(name);
 
 const withholdsFrom = (recipient: string, env: Trust): boolean =>
