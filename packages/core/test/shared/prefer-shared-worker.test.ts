@@ -25,13 +25,13 @@ async function setUp() {
     { keyed: false },
   );
   const tab = await finish(tabs.open().use(feed));
-  async function startWorker() {
+  async function startWorker(settleMs = SETTLE_MS) {
     vi.stubGlobal('SharedWorkerGlobalScope', class {});
     const page = tabs.open();
     const using = page.use(feed);
     await pass(50);
     Reflect.deleteProperty(globalThis, 'SharedWorkerGlobalScope');
-    await pass(SETTLE_MS);
+    await pass(settleMs);
     return { page, using };
   }
   const leads = async ({ using }: Awaited<ReturnType<typeof startWorker>>) =>
@@ -96,18 +96,40 @@ describe('a SharedWorker', () => {
   it('H13a: hands back only once if no one can open the resource', async () => {
     const { runs, server, startWorker } = await setUp();
     server.onOpen = () => server.drop();
-    await startWorker();
+    await startWorker(30_000);
     expect(new Set(runs).size).toBe(3);
   });
 
-  it('H6: keeps leading through an outage once it has opened the resource', async () => {
+  it('H6b: gets a whole turn at an outage once it has opened the resource', async () => {
     const { pass, runs, server, startWorker } = await setUp();
     await startWorker();
     server.onOpen = () => server.drop();
     server.drop();
-    await pass(SETTLE_MS);
+    await pass(34_000);
     expect(new Set(runs).size).toBe(2);
+    await pass(30_000);
+    expect(new Set(runs).size).toBe(3);
   });
+
+  it.each([
+    ['refuses', (drop: () => void) => drop()],
+    ['accepts and drops', (drop: () => void) => setTimeout(drop, 100)],
+  ])(
+    'H13b: returns within a minute of each outage of a server that %s',
+    async (_, refuse) => {
+      const { pass, server, startWorker, leads } = await setUp();
+      const worker = await startWorker();
+      for (let outage = 0; outage < 3; outage += 1) {
+        server.onOpen = () => void refuse(server.drop);
+        server.drop();
+        await pass(45_000);
+        server.onOpen = () => undefined;
+        await pass(60_000);
+        expect(await leads(worker)).toBe(true);
+      }
+    },
+    30_000,
+  );
 
   it('H13a: is preferred again after making way for a higher version', async () => {
     const { tabs, pass, finish, cluster, startWorker, leads } = await setUp();
@@ -125,7 +147,7 @@ describe('a SharedWorker', () => {
     const { pass, runs, server, startWorker, leads } = await setUp();
     server.onOpen = () => server.drop();
     server.drop();
-    const worker = await startWorker();
+    const worker = await startWorker(30_000);
     expect(new Set(runs).size).toBe(1);
     server.onOpen = () => undefined;
     await pass(SETTLE_MS);

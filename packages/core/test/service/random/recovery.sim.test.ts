@@ -136,12 +136,12 @@ describe('a shared resource after an outage', { timeout: TIMEOUT_MS }, () => {
   const FAILURES: [string, (context: SharedContext) => unknown, Outage[]][] = [
     ['throws', refuse, OUTAGES],
     ['hangs', never, endingOn(2)],
-    // This blames the server, so no other tab tries (H6).
-    ['calls fail()', lose, endingOn(3)],
+    // A turn at an outage is longer, so only one fits into the minute (H6b).
+    ['calls fail()', lose, endingOn(2)],
     [
       'resolves and then calls fail()',
       (context) => void setTimeout(lose, 20, context),
-      endingOn(3),
+      endingOn(2),
     ],
   ];
 

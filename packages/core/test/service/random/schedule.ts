@@ -62,8 +62,10 @@ export async function runSchedule(
     const survivors = members.filter((member) => member.isAlive);
     for (const member of survivors) checkSettled(member);
     checkState(world, survivors);
-    if (hasOnlyOutages(plan) && survivors.some(({ node }) => node.inspect().handovers.length > 0))
-      history.fail('outage', 'an outage moved leadership');
+    // Members take turns of 35 s at an outage (H6b), and only one of those can end in a schedule.
+    const handovers = survivors.flatMap(({ node }) => node.inspect().handovers);
+    if (hasOnlyOutages(plan) && handovers.length > 1)
+      history.fail('outage', 'an outage moved leadership more than once');
     await checkProgress(
       world,
       [...callers].filter(({ member }) => member.isAlive),
