@@ -50,6 +50,8 @@ export class Connection {
   readonly #source: Source;
   readonly #controller = new AbortController();
   #isClosing = false;
+  /** When the application's function resolved, on the monotonic clock. */
+  #openedAt = Infinity;
 
   constructor(host: FeedHost, source: Source, owner: ConnectionOwner) {
     this.#host = host;
@@ -79,6 +81,7 @@ export class Connection {
     const result = await connect(this.#createContext());
 
     // A short response can open and end in one task, so this counts even after `fail()`.
+    this.#openedAt = this.#host.clock.now();
     this.#onLife();
     this.owner.onAnswer(POLL_MS);
     return methodsOf(result, this.signal);
@@ -92,11 +95,16 @@ export class Connection {
     this.#finish(() => this.owner.onFail(cause, shouldRetry(options)));
   };
 
+  /** Whether the server has finished repeating the events up to `after`, as many do at first. */
+  get #hasReplayed(): boolean {
+    return this.hasAdvanced || this.#host.clock.now() >= this.#openedAt + REPLAY_MS;
+  }
+
   #createContext(): FeedContext {
     const { key, clock } = this.#host;
     const { owner, after, signal, fail } = this;
     const controls = { fail, sleep: (ms: number) => sleep(clock, ms, signal) };
-    const emit = this.#source.createEmit();
+    const emit = this.#source.createEmit(() => this.#hasReplayed);
 
     return {
       ...controls,
@@ -142,3 +150,5 @@ export class Connection {
  * With jitter, this is at most the 3 s that an `EventSource` waits.
  */
 const POLL_MS = 2500;
+/** Longer than a server needs to start its replay. */
+const REPLAY_MS = 15_000;
