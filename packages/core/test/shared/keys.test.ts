@@ -116,3 +116,27 @@ it.each(['subscriber', 'stream'])(
     expect(log).toEqual(['open', 'close']);
   },
 );
+
+it('H11a: says that a key must be a string, however the resource is used', async () => {
+  const { warn, pass } = fakeTabsAndTime();
+  const factory = vi.fn(() => ({ read: () => 1 }));
+  const { subscribe, listen, reopen, api } = shared('numbered', factory)(42 as never);
+
+  for (const use of [() => subscribe(vi.fn()), () => listen(vi.fn()), () => reopen()]) {
+    warn.mockClear();
+    use();
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(/must be a string.*String\(/)]]);
+  }
+  await expect(api.read()).rejects.toThrow('must be a string');
+  await pass(1000);
+  expect(factory).not.toHaveBeenCalled();
+});
+
+it.each([null, undefined])('H11a: is quiet while the key is %s before a login', (key) => {
+  const { warn } = fakeTabsAndTime();
+  const inbox = shared(`waiting-${key}`, () => undefined);
+  inbox(42 as never);
+  inbox(key as never).subscribe(vi.fn());
+  expect(warn).not.toHaveBeenCalled();
+  expect(inbox(key as never).getSnapshot().error?.message).toContain('the key is missing');
+});
