@@ -47,6 +47,18 @@ describe('server options', () => {
       `origins[0] must be 'scheme://host[:port]' with no path or trailing slash, got "https://app.example/"`,
     ],
     [
+      'an origin with its default port',
+      { origins: ['https://app.example:443'] },
+      TypeError,
+      'browsers send "https://app.example:443" as "https://app.example". Drop the default port.',
+    ],
+    [
+      'an origin in capitals',
+      { origins: ['https://App.example:8443'] },
+      TypeError,
+      'browsers send "https://App.example:8443" as "https://app.example:8443". Write that.',
+    ],
+    [
       'backplane',
       { backplane: { publish: () => undefined } },
       TypeError,

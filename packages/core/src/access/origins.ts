@@ -28,8 +28,21 @@ export function checkOrigins(origins: Origins | undefined, operation: string): v
 
   checkNoWildcard(origins, operation);
   for (const [index, origin] of origins.entries()) {
+    checkSpelling(origin, operation);
     checkValue(`origins[${index}]`, origin, ORIGIN, operation);
   }
+}
+
+/** @throws TypeError for an origin that browsers spell differently, so that it would match none. */
+function checkSpelling(origin: unknown, operation: string): void {
+  const url = typeof origin === 'string' && /^\w+:\/\/[^/?#@]+$/.test(origin) && parseUrl(origin);
+  if (!url || ORIGIN.isMet?.(origin)) return;
+
+  const spelled = formatValue(`${url.protocol}//${url.host}`);
+  const advice = url.port === '' && /:\d+$/.test(origin) ? 'Drop the default port' : 'Write that';
+  throw new TypeError(
+    `${operation}: browsers send ${formatValue(origin)} as ${spelled}. ${advice}.`,
+  );
 }
 
 /** @throws TypeError for an entry with a wildcard, which is a valid URL but would match no page. */
