@@ -12,8 +12,9 @@ function check(file) {
   const modules = extract(file);
   if (modules.size === 0) return problems;
   const program = compile(modules);
-  for (const [name, { line }] of modules) {
-    const source = program.getSourceFile(name);
+  for (const [name, { line, sample }] of modules) {
+    // The build checks samples too, but its stricter options accept some code that these reject.
+    const source = program.getSourceFile(sample ?? name);
     for (const { start = 0, messageText } of [
       ...program.getSyntacticDiagnostics(source),
       ...program.getSemanticDiagnostics(source),

@@ -3,7 +3,7 @@
 // - Each block is a module. If its first line is `// name.ts`, other blocks on the page can import
 //   it as './name.ts'. The same goes for the page's embedded samples.
 // - JavaScript blocks are modules too, but the compiler reports only their syntax errors.
-// - Embedded copies, whose fences have a `[title]`, are skipped: their sources are already checked.
+// - Embedded copies, whose fences have a `[title]`, are skipped. Their sources are imported instead.
 // - An HTML comment that starts with `declare` holds global declarations for its page.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -46,17 +46,17 @@ export function markdownFiles() {
  * Returns a page's modules by path, each with the line that precedes it in the page.
  *
  * @param {string} file
- * @returns {Map<string, { line: number, code: string }>}
+ * @returns {Map<string, { line: number, code: string, sample?: string }>}
  */
 export function extract(file) {
   const text = readFileSync(file, 'utf8').replaceAll('\r\n', '\n');
   const lineOf = (match) => text.slice(0, match.index).split('\n').length;
   const modules = new Map();
-  const add = (name, match, code) => {
+  const add = (name, match, code, sample) => {
     const line = lineOf(match);
     // If a name repeats, imports resolve to its first block. The others are still checked.
     const unique = modules.has(`${FOLDER}/${name}`) ? name.replace(/\.\w+$/, `-${line}$&`) : name;
-    modules.set(`${FOLDER}/${unique}`, { line, code });
+    modules.set(`${FOLDER}/${unique}`, { line, code, ...(sample && { sample }) });
   };
   for (const match of text.matchAll(DECLARATIONS)) add(`${lineOf(match)}.d.ts`, match, match[1]);
   for (const match of text.matchAll(BLOCK)) {
@@ -66,8 +66,8 @@ export function extract(file) {
   }
   for (const match of text.matchAll(SAMPLES)) {
     for (const name of samplePaths(match[0]).filter((name) => /\.tsx?$/.test(name))) {
-      const source = JSON.stringify(path.resolve(file, '..', name));
-      add(path.basename(name), match, `export * from ${source};`);
+      const sample = path.resolve(file, '..', name);
+      add(path.basename(name), match, `export * from ${JSON.stringify(sample)};`, sample);
     }
   }
   return modules;

@@ -100,6 +100,27 @@ it('an event without an ID is delivered, and leaves the cursor where it was', as
   expect(server.cursors.at(-1)).toBe('2');
 });
 
+it.for(['заказ-1', 'café-1'])(
+  'resumes from the ID %s, as an EventSource does',
+  async (id, test) => {
+    const { server, tabs, trio } = await start(test);
+    const [leader, other, last] = trio;
+    await tabs.inject('closes', other);
+    const connected = new Promise<ServerResponse>((resolve) => (server.fault = resolve));
+    await tabs.inject('closes', leader);
+
+    const stream = await connected;
+    server.fault = (response) => {
+      const header = Buffer.from(String(server.cursors.at(-1)), 'latin1').toString();
+      response.writeHead(200, { 'content-type': 'text/event-stream' }).write(`data: ${header}\n\n`);
+    };
+    stream
+      .writeHead(200, { 'content-type': 'text/event-stream' })
+      .end(`id: ${id}\ndata: first\n\n`);
+    await shows(last, ['before', 'first', id]);
+  },
+);
+
 // This test and the next wait for the recipe's watchdog together.
 it.concurrent('a busy connection stays open although the server pings only when it is idle', async (test) => {
   const { server, tabs, trio } = await start(test);
