@@ -45,7 +45,7 @@ it('each tab receives only its topic, and unsubscribes when it closes', async ()
 it('no message is lost or repeated when the leader crashes', async () => {
   const [leader, sender, reader] = await tabs.trio();
   await expectOneSocket(['general']);
-  // Store the next message without acknowledging it, so that the next leader must send it again.
+  // Store the next message without acknowledging it, so that the sender cannot tell its fate.
   for (const socket of server.io.sockets.sockets.values()) {
     socket.removeAllListeners('send').on('send', (id, draft) => room.post(id, draft));
   }
@@ -56,7 +56,7 @@ it('no message is lost or repeated when the leader crashes', async () => {
 
   const traffic = setInterval(post, 20);
   const recover = await tabs.inject('crashes', leader);
-  await expect.poll(() => sender.inputValue('input'), PATIENTLY).toBe('');
+  await sender.locator('#error:not(:empty)').waitFor();
   clearInterval(traffic);
   await expectMessages(reader);
   await recover();
@@ -66,7 +66,7 @@ it('no message is lost or repeated when the leader crashes', async () => {
   await expectOneSocket(['general']);
 });
 
-it('a message is sent again, and stored once, if the connection drops before its acknowledgment', async () => {
+it('a message whose acknowledgment is lost is reported, and is not sent again', async () => {
   const pages = await tabs.trio();
   const [, sender] = pages;
   for (const socket of server.io.sockets.sockets.values()) {
@@ -78,7 +78,8 @@ it('a message is sent again, and stored once, if the connection drops before its
   await sender.fill('input', 'dropped');
   await sender.press('input', 'Enter');
   posted.push('dropped');
-  await expect.poll(() => sender.inputValue('input'), PATIENTLY).toBe('');
+  await sender.locator('#error:not(:empty)').waitFor();
+  expect(await sender.inputValue('input')).toBe('dropped');
   post();
   for (const page of pages) await expectMessages(page);
 });
