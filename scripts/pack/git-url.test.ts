@@ -119,7 +119,9 @@ describe.each(['npm@10.9.11', 'npm@11.19.1'])('%s', (release) => {
     const guide = (marker: string) => readSnippet('docs/guide/room-server.md', marker);
     write('cinema.js', guide('// cinema.js'));
     write('server.js', `${guide('// server.js').replace('8787', '0')}\nawait rooms.close();`);
-    expect(await succeed(run('server.js', [], project))).toContain('Rooms are saved in');
+    const options = { ...quiet(project), env: { ROOMS_DIR: 'volume' } };
+    await succeed(command(process.execPath, ['server.js'], options));
+    expect(readdirSync(path.join(project, 'volume'))).toContain('lock');
   });
 
   test('npx finds the signaling server before any other installation', () => {

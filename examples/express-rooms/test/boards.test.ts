@@ -403,3 +403,9 @@ it('D47: restores a dump into an emptied database while the app runs', SLOW, asy
   await shows(bob, 'New card');
   expect(await rollbacks.jsonValue()).toEqual([]);
 });
+
+it('does not start in production until it is told where to keep the boards', async () => {
+  const env = { NODE_ENV: 'production', SECRET: 'long and random', PORT: '0' };
+  const starting = promisify(execFile)(process.execPath, [builtServer], { env, timeout: 30_000 });
+  await expect(starting).rejects.toThrow('set DATA_DIR to a folder that survives deploys');
+});

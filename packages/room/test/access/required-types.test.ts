@@ -7,6 +7,7 @@ import { websocket } from '@doyen/core/websocket';
 import { webrtc } from '@doyen/webrtc';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { joinRoom, type RoomOptions } from '../../src/index.ts';
+import { createRoomServer } from '../../src/node/index.ts';
 
 const signaling = 'ws://127.0.0.1:9/v1';
 const room = { cluster: 'list', initial: {}, actions: {} };
@@ -50,6 +51,16 @@ test('X3a: a guard without authorize neither compiles nor runs', () => {
   expect(() => nodeGuard({ fence }, () => undefined)).toThrow(/authorize must be.*\(\) => true/);
   // @ts-expect-error
   expect(() => fetchGuard({ fence }, () => new Response())).toThrow(/authorize must be/);
+});
+
+test('D40e: a room server without storage neither compiles nor runs', () => {
+  const options = { initial: {}, actions: {}, authorize: () => true };
+  const upgradeStep = /pass directory or database.*directory: 'rooms' keeps/;
+  // @ts-expect-error
+  expect(() => createRoomServer(options)).toThrow(upgradeStep);
+  const unset = { directory: process.env['NO_SUCH_DIRECTORY'], database: undefined };
+  // @ts-expect-error
+  expect(() => createRoomServer({ ...options, ...unset })).toThrow(upgradeStep);
 });
 
 test('a resource that is used without its key says how to keep its data', () => {

@@ -23,21 +23,22 @@ async function prepare(context: TestContext, code: string) {
   const contents = withDefinition(code);
   const stdin = { contents, loader: 'ts', resolveDir: import.meta.dirname } as const;
   await build({ ...FOR_NODE, stdin, outfile: path.join(cwd, 'server.mjs') });
-  return async () => {
-    const child = spawn(process.execPath, ['server.mjs'], { cwd });
-    const exited = once(child, 'exit');
+  return async (variables: NodeJS.ProcessEnv = { ROOMS_DIR: 'rooms' }) => {
+    const child = spawn(process.execPath, ['server.mjs'], { cwd, env: variables });
+    const exited = once(child, 'close');
     const end = (signal: NodeJS.Signals) => child.kill(signal) && exited;
     context.onTestFinished(async () => void (await end('SIGKILL')));
     const errors: string[] = [];
     createInterface(child.stderr).on('line', (line) => errors.push(line));
     const [port] = await Promise.race([once(createInterface(child.stdout), 'line'), exited]);
-    expect(child.signalCode ?? child.exitCode).toBe(null);
-    return { port: Number(port), cwd, errors, end };
+    expect(child.signalCode ?? child.exitCode, errors.join('\n')).toBe(null);
+    return { port: Number(port), errors, end };
   };
 }
 
-test("D40: the guide's cinema needs no setup, and keeps a sold seat through a kill -9", async (context) => {
-  const start = await prepare(context, FIRST_SERVER);
+test("D40: the guide's cinema keeps a sold seat through a kill -9 and a deploy to a new folder", async (context) => {
+  const folder = path.join(createFolder(context), 'rooms');
+  const deploy = async () => (await prepare(context, FIRST_SERVER))({ ROOMS_DIR: folder });
   const [notify, secret] = [vi.fn(), createSecret()];
   async function buy(port: number) {
     const site = { port, origin: 'http://localhost:5173' };
@@ -45,12 +46,11 @@ test("D40: the guide's cinema needs no setup, and keeps a sold seat through a ki
     await room.buy('A1');
     await room.node.leave();
   }
-  const first = await start();
+  const first = await deploy();
   await buy(first.port);
-  const folder = path.join(first.cwd, 'rooms');
-  expect(first.errors).toEqual([expect.stringContaining(`${folder}. That folder must survive`)]);
+  expect(first.errors).toEqual([]);
   await first.end('SIGKILL');
-  const second = await start();
+  const second = await deploy();
   await buy(second.port);
   expect(notify.mock.calls).toEqual([['A1 is yours.'], ['Seat taken']]);
   expect(await second.end('SIGTERM')).toEqual([0, null]);
@@ -67,7 +67,7 @@ test("D4: the guide's first server refuses a room without a secret", async (cont
 /** Any listener for a signal would have to wait for the event loop, which this blocks. */
 const BLOCKED = `
   import { createRoomServer } from '@doyen/room/node';
-  const rooms = createRoomServer({ initial: [], actions: {}, authorize: () => true });
+  const rooms = createRoomServer({ initial: [], actions: {}, authorize: () => true, directory: 'rooms' });
   console.log((await rooms.listen()).port);
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20_000);
   process.exit();`;
@@ -121,3 +121,16 @@ test("D31, D32: the guide's login, dashboard, backend and deletion work together
   await expect(visit('bob')).rejects.toMatchObject({ code: 'removed' });
   expect(await end('SIGINT')).toEqual([0, null]);
 });
+
+test.for([
+  ['first server', FIRST_SERVER],
+  ['server with a login', APP + snippet('// app.ts')],
+] as const)(
+  "D40e: the guide's %s does not start on a host that has named no folder",
+  async ([, code], context) => {
+    const start = await prepare(context, code);
+    await expect(start({})).rejects.toThrow(
+      'TypeError: createRoomServer(): pass directory or database',
+    );
+  },
+);
