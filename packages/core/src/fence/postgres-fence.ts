@@ -1,4 +1,3 @@
-import { DoyenError } from '../base/error.ts';
 import { checkToken, type FencingToken } from '../base/token.ts';
 import { checkRequired, hasMethods, NAME, type Rule, type Rules } from '../base/validation.ts';
 import type { FunctionFence } from './fence.ts';
@@ -10,6 +9,7 @@ import {
   sqlStateOf,
   tolerateLostConnections,
 } from './postgres-pool.ts';
+import { MarkTable } from './postgres-table.ts';
 import { begin, commit, runEffect, withConnection } from './postgres-transaction.ts';
 
 /** Options for {@link postgresFence}. */
@@ -20,8 +20,8 @@ export interface PostgresFenceOptions<Client extends PostgresClient = PostgresCl
    * connection does not crash the process. Set the pool's `connectionTimeoutMillis` and
    * `query_timeout` to limit the wait for a database that does not respond.
    *
-   * Its `search_path` must never change. Otherwise the fence can create a second table in another
-   * schema, and admit a stale epoch.
+   * The pool's fences keep to the first table `doyen_fences` that they find in its `search_path`,
+   * even if that changes later.
    */
   readonly pool: PostgresPool<Client>;
   /** The high-water mark's key in the table `doyen_fences`. Use one per resource. */
@@ -62,6 +62,7 @@ export function postgresFence<Client extends PostgresClient>(
 
 class PostgresFence<Client extends PostgresClient> implements FunctionFence<Client> {
   readonly #options: PostgresFenceOptions<Client>;
+  readonly #table: MarkTable;
   /**
    * Calls wait here instead of in the database. There, each of a frozen leader's calls would get the
    * row in turn, and block the successor for another idle timeout.
@@ -70,6 +71,7 @@ class PostgresFence<Client extends PostgresClient> implements FunctionFence<Clie
 
   constructor(options: PostgresFenceOptions<Client>) {
     this.#options = options;
+    this.#table = MarkTable.of(options.pool);
   }
 
   /** Without a tag, Vue would wrap this in a proxy, which cannot reach private fields. */
@@ -103,7 +105,7 @@ class PostgresFence<Client extends PostgresClient> implements FunctionFence<Clie
   async highestEpoch(): Promise<number> {
     const { pool, key } = this.#options;
     try {
-      const { rows } = await pool.query(READ_MARK, [key]);
+      const { rows } = await pool.query(readMark(await this.#table.locate(pool)), [key]);
       return rows.length === 0 ? 0 : markOf(rows[0]).epoch;
     } catch (error) {
       if (sqlStateOf(error) === UNDEFINED_TABLE) return 0;
@@ -116,32 +118,21 @@ class PostgresFence<Client extends PostgresClient> implements FunctionFence<Clie
     const values = [key, JSON.stringify(token)];
     const lock = async () => {
       await begin(client);
-      return client.query(LOCK_MARK, values);
+      return client.query(lockMark(await this.#table.locate(client)), values);
     };
 
     // Try the table first, because even CREATE TABLE IF NOT EXISTS needs the CREATE privilege.
     const { rows } = await lock().catch(async (error) => {
       if (sqlStateOf(error) !== UNDEFINED_TABLE) throw error;
       await client.query('ROLLBACK');
-      await createTable(client);
+      await this.#table.create(client);
       return lock();
     });
 
     const mark = markOf(rows[0]);
     const next = raiseMark({ mark, token, cluster });
-    if (next.epoch !== mark.epoch) await client.query(WRITE_MARK, values);
-  }
-}
-
-async function createTable(client: PostgresClient): Promise<void> {
-  try {
-    // Without the lock, replicas that start together would collide in the system catalogs. Both
-    // statements travel in one message, so a process cannot freeze while it holds the lock.
-    await client.query(`SELECT pg_advisory_xact_lock(hashtext('doyen_fences')); ${CREATE_TABLE}`);
-  } catch (cause) {
-    if (sqlStateOf(cause) !== INSUFFICIENT_PRIVILEGE) throw cause;
-    const message = `postgresFence(): permission to create the missing table was denied. Have an administrator run "${CREATE_TABLE}", and grant SELECT, INSERT and UPDATE on it.`;
-    throw new DoyenError('fence-failed', message, { cause });
+    if (next.epoch === mark.epoch) return;
+    await client.query(writeMark(await this.#table.locate(client)), values);
   }
 }
 
@@ -160,16 +151,12 @@ const POOL: Rule = {
 
 const RULES: Rules<PostgresFenceOptions> = { cluster: NAME, pool: POOL, key: NAME };
 
-/** The fencing guide has a copy of this statement, and a test compares the two. */
-const CREATE_TABLE =
-  'CREATE TABLE IF NOT EXISTS doyen_fences (key text PRIMARY KEY, mark jsonb NOT NULL)';
-const READ_MARK = 'SELECT mark::text FROM doyen_fences WHERE key = $1';
-const WRITE_MARK = 'UPDATE doyen_fences SET mark = $2 WHERE key = $1';
+const readMark = (table: string): string => `SELECT mark::text FROM ${table} WHERE key = $1`;
+const writeMark = (table: string): string => `UPDATE ${table} SET mark = $2 WHERE key = $1`;
 /** Unlike SELECT FOR UPDATE, this also locks a new key, whose mark is then the token itself. */
-const LOCK_MARK = `
-  INSERT INTO doyen_fences (key, mark) VALUES ($1, $2)
+const lockMark = (table: string): string => `
+  INSERT INTO ${table} (key, mark) VALUES ($1, $2)
   ON CONFLICT (key) DO UPDATE SET mark = doyen_fences.mark
   RETURNING mark::text`;
 
 const UNDEFINED_TABLE = '42P01';
-const INSUFFICIENT_PRIVILEGE = '42501';

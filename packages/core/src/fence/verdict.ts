@@ -8,14 +8,18 @@ export type FenceVerdict = 'admitted' | FenceRefusal;
 
 /**
  * Applies the rule that all fences share. Use it to build a custom fence, which must store an
- * admitted token atomically with the effect.
+ * admitted token atomically with the effect, and throw a {@link FencedError} for any other. Without
+ * that error, a restarted cluster never learns that its epochs are below the mark.
  *
  * @param mark - The high-water mark: the newest admitted token, or `null` if there is none.
  * @param token - The token to check.
  * @returns `admitted`, or the reason for rejecting the token.
  * @throws DoyenError `bad-token` if the token is malformed.
  * @example
- * if (judge(mark, token) === 'admitted') mark = token;
+ * const verdict = judge(mark, token);
+ * const highestEpoch = mark?.epoch ?? 0;
+ * if (verdict !== 'admitted') throw new FencedError(token, { verdict, highestEpoch });
+ * mark = token;
  */
 export function judge(mark: FencingToken | null, token: FencingToken): FenceVerdict {
   return verdictOn(checkToken(token), mark);

@@ -299,6 +299,51 @@ describe('the table', () => {
     expect(await fence.highestEpoch()).toBe(2);
   });
 
+  it.each([
+    ['has no table', ''],
+    [
+      'has a table of its own',
+      'CREATE TABLE tenant.doyen_fences (LIKE doyen_fences INCLUDING ALL)',
+    ],
+  ])(
+    'X5g: a stale leader is refused after SET search_path to a schema that %s',
+    async (_, more) => {
+      const { fence, pool, replica, sql } = await setUp();
+      await fence.open(token(1));
+      await sql(`DROP SCHEMA IF EXISTS tenant CASCADE; CREATE SCHEMA tenant; ${more}`);
+      await fence.admit(token(1), (client) => client.query('SET search_path = tenant'));
+      await replica().fence.open(token(2));
+
+      for (const each of [fence, postgresFence({ pool, key: 'list' })]) {
+        await expect(each.open(token(1))).rejects.toMatchObject({ verdict: 'stale' });
+        expect(await each.highestEpoch()).toBe(2);
+      }
+      await fence.open(token(3));
+      expect(await sql('SELECT mark FROM doyen_fences')).toEqual([{ mark: token(3) }]);
+      expect(await sql("SELECT FROM pg_tables WHERE schemaname = 'tenant'")).toHaveLength(
+        more ? 1 : 0,
+      );
+    },
+  );
+
+  it('X5g: a fence that has only read its table keeps to it', async () => {
+    const { fence, pool, replica, sql } = await setUp();
+    await sql('DROP SCHEMA IF EXISTS tenant CASCADE; CREATE SCHEMA tenant');
+    await replica().fence.open(token(2));
+    await fence.highestEpoch();
+    await pool.query('SET search_path = tenant');
+    await expect(fence.open(token(1))).rejects.toMatchObject({ verdict: 'stale' });
+  });
+
+  it('X5g: staging and production can have a table each, in two schemas', async () => {
+    const { fence, replica, sql } = await setUp();
+    await sql('CREATE SCHEMA "Staging.1"');
+    await fence.open(token(9));
+    const staging = replica({ options: '-c search_path="Staging.1"' }).fence;
+    for (const epoch of [1, 2]) await staging.open(token(epoch));
+    expect([await fence.highestEpoch(), await staging.highestEpoch()]).toEqual([9, 2]);
+  });
+
   it('E23: a newer mark is refused and kept', async () => {
     const { fence, sql } = await setUp();
     await fence.open(token(1));
