@@ -21,6 +21,7 @@ import {
   publicNameOf,
   type UpgradeRequest,
 } from './upgrade-request.ts';
+import { Vacancy } from './vacancy.ts';
 import { Visitor } from './visitor.ts';
 
 /**
@@ -48,7 +49,8 @@ export class RoomSupervisor {
   #lastExclusive: Promise<unknown> = Promise.resolve();
   /** How many operations in that queue are waiting or running. */
   #exclusiveCount = 0;
-  #idleTimer: ReturnType<typeof setTimeout> | undefined;
+  /** Set while the node runs without visitors. */
+  #vacancy: Vacancy | null = null;
 
   constructor(options: AnyOptions, acquireRoom: AcquireRoom, scheduler?: RoomScheduler) {
     this.#options = options;
@@ -97,7 +99,7 @@ export class RoomSupervisor {
       onGone: () => {
         this.#visitors.delete(socket);
         // Refused clients must not keep the member running.
-        if (visitor.stage === 'admitted') this.#restartIdleTimer();
+        if (visitor.stage === 'admitted') this.#closeIfEmpty();
       },
       onError: this.#report,
     });
@@ -251,7 +253,9 @@ export class RoomSupervisor {
     } else if (!visitor.isClosed) {
       this.#member.accept(visitor);
     }
-    this.#restartIdleTimer();
+    // The new visitor needs time to join the node, so an earlier wait starts over.
+    this.#endVacancy();
+    this.#closeIfEmpty();
   }
 
   async #join(roomId: string, cluster: string): Promise<Member | null> {
@@ -262,7 +266,7 @@ export class RoomSupervisor {
     const name = publicNameOf(roomId, cluster);
     const listener: MemberListener = {
       onChange: (value) => push?.({ roomId, cluster: name, value }),
-      onMembersChange: () => this.#restartIdleTimer(),
+      onMembersChange: () => this.#closeIfEmpty(),
       onFailure: () => void this.#stop(FAILED, 0),
       onError: this.#report,
       onFault: (error) => this.#warn(error),
@@ -313,11 +317,18 @@ export class RoomSupervisor {
    * Schedules the room to close if it has no visitors. Counting sockets is not enough, because a
    * device that loses its network leaves its socket open. The node still evicts it from the roster.
    */
-  #restartIdleTimer(): void {
-    clearTimeout(this.#idleTimer);
-    if (this.#member && (this.#member.isAlone || this.#visitorsAt('admitted').length === 0)) {
-      this.#idleTimer = setTimeout(() => this.#stop('idle', LAST_CHANGE_MS), IDLE_MS);
+  #closeIfEmpty(): void {
+    const member = this.#member;
+    if (member && (member.isAlone || this.#visitorsAt('admitted').length === 0)) {
+      this.#vacancy ??= new Vacancy(member, () => void this.#stop('idle', LAST_CHANGE_MS));
+    } else {
+      this.#endVacancy();
     }
+  }
+
+  #endVacancy(): void {
+    this.#vacancy?.cancel();
+    this.#vacancy = null;
   }
 
   /**
@@ -343,7 +354,7 @@ export class RoomSupervisor {
   #detach(reason: string): Member | null {
     const member = this.#member;
     this.#member = null;
-    clearTimeout(this.#idleTimer);
+    this.#endVacancy();
     for (const visitor of this.#visitorsAt('admitted')) visitor.close(CLOSE.unavailable, reason);
     return member;
   }
@@ -369,8 +380,6 @@ export class RoomSupervisor {
 const STAYS_DELETED =
   'A page has tried to enter a deleted room, which stays closed. Give a new room a new name. To open this one again, call deleteRoom(roomId, { refill: true }), which lets pages restore their copies.';
 const FAILED = "the room failed: see the server's log";
-/** How long an empty room stays open. It is long enough for a page to reload. */
-const IDLE_MS = 5000;
 /**
  * How long a failing `onChange` is retried after the room has closed. That covers a restart of the
  * application's database. Without a limit, a hook that always throws would keep every room in

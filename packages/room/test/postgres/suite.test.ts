@@ -2,6 +2,7 @@
 import { afterAll, describe } from 'vitest';
 import { startPostgres } from '../../../../test-support/brokers/postgres.mjs';
 import { prepareProgram } from '../node/process.ts';
+import { emptyRoomTests } from '../server/empty-rooms.ts';
 import { endingAccessTests } from '../server/ending-access.ts';
 import { fullRoomTest } from '../server/load.ts';
 import { startSite } from '../server/site.ts';
@@ -21,6 +22,7 @@ describe('a room on Node, in PostgreSQL', () => {
     instanceRestTests(platform);
   });
   storageTests((context) => startSite(platform, context));
+  emptyRoomTests((context) => startSite(platform, context));
   endingAccessTests((context) => startSite(platform, context));
   fullRoomTest((context) => startSite(platform, context));
 });

@@ -66,6 +66,12 @@ export function optionsOf(env) {
         throw new Error('Failed');
       },
       addLater: (_, ms, call) => void call.after(ms, 'add', 'timer'),
+      tick(list, ms, call) {
+        if (call.isTimer) list.push('tick');
+        call.after(ms, 'tick', ms);
+      },
+      cancel: (_, __, call) => void call.cancel('add'),
+      cancelLater: (_, ms, call) => void call.after(ms, 'cancel'),
     },
     version: Number(env.VERSION ?? 0),
     migrate: (list) => list.map((item) => item.toUpperCase()),

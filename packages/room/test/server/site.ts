@@ -46,6 +46,12 @@ export const actions = {
     throw new Error('Failed');
   },
   addLater: (_: string[], ms: number, call: ActionContext) => void call.after(ms, 'add', 'timer'),
+  tick(list: string[], ms: number, call: ActionContext) {
+    if (call.isTimer) list.push('tick');
+    call.after(ms, 'tick', ms);
+  },
+  cancel: (_: string[], __: undefined, call: ActionContext) => void call.cancel('add'),
+  cancelLater: (_: string[], ms: number, call: ActionContext) => void call.after(ms, 'cancel'),
 };
 
 export function createFolder({ onTestFinished }: Lifetime): string {

@@ -36,21 +36,6 @@ export function storageTests(start: StartSite): void {
     expect((await site.visit('bob')).value).toEqual(['offline']);
   });
 
-  test.concurrent('D5: an empty room has no timers, and call.after() waits for the next visitor', async (context) => {
-    const { expect } = context;
-    const site = await start(context);
-    const ann = await site.visit('ann');
-    await ann.actions.addLater(9000);
-    expect(await site.ask('timers')).toBeGreaterThan(0);
-    await ann.node.leave();
-    await expect.poll(() => site.ask('timers'), SOON).toBe(0);
-    const stored = await site.ask('stored');
-    await sleep(4500);
-    expect(await site.ask('stored')).toBe(stored);
-    const bob = await site.visit('bob');
-    await expect.poll(() => bob.value, SOON).toEqual(['timer']);
-  });
-
   test.concurrent.for([
     ['storage-corrupt', 'setEpoch', 'junk', '9'],
     ['outdated-version', 'setEpoch', '{"format":2}', '9'],

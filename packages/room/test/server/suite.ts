@@ -2,6 +2,7 @@
 import { describe, vi } from 'vitest';
 import { admissionTests } from './admission.ts';
 import { applicationTests } from './application.ts';
+import { emptyRoomTests } from './empty-rooms.ts';
 import { endingAccessTests } from './ending-access.ts';
 import { forgeryTests } from './forgery.ts';
 import { fullRoomTest, loadTests } from './load.ts';
@@ -20,6 +21,7 @@ export function describeServer(name: string, platform: Platform): void {
     roomTests(start);
     applicationTests(start);
     storageTests(start);
+    emptyRoomTests(start);
     endingAccessTests(start);
     forgeryTests(start);
     admissionTests(start);
