@@ -12,7 +12,7 @@ import {
 import { joinRoom } from '@doyen/room';
 import type { ActionContext } from '@doyen/room/replicated';
 import { act, cleanup, configure, renderHook, waitFor } from '@testing-library/react';
-import { createElement } from 'react';
+import { Component, createElement, type PropsWithChildren } from 'react';
 import { renderToString } from 'react-dom/server';
 import { afterEach, beforeEach, expect, expectTypeOf, onTestFinished, test, vi } from 'vitest';
 
@@ -369,4 +369,45 @@ test('reports that a newer version has migrated the room', async () => {
   const newer = await joinRoom({ ...settings(), cluster, initial: {}, actions: {}, version: 1 });
   onTestFinished(() => newer.node.leave());
   await waitFor(() => expect(latest().isOutdated).toBe(true));
+});
+
+test('R29b: error says that the room cannot save, through later calls, until it can', async () => {
+  const store = memoryStore();
+  let isFull = false;
+  const open = store.journal.bind(store);
+  store.journal = (key) => {
+    const handle = open(key);
+    const append = (text: string) =>
+      isFull ? Promise.reject(new Error('The disk is full')) : handle.append(text);
+    return { ...handle, append };
+  };
+  const { latest } = await mount((options) =>
+    counterOf(1)({ ...options, id: 'ann', store } as RoomJoinOptions),
+  );
+  await act(() => latest().actions.add(1));
+
+  isFull = true;
+  for (const amount of [2, 3]) {
+    await act(() => latest().actions.add(amount));
+    expect(latest().error).toMatchObject({ code: 'storage-failed' });
+  }
+
+  isFull = false;
+  await waitFor(() => expect(latest().error).toBeUndefined());
+});
+
+class Boundary extends Component<PropsWithChildren> {
+  override state = { message: '' };
+  static getDerivedStateFromError = ({ message }: Error) => ({ message });
+  override render = () => this.state.message || this.props.children;
+}
+
+test('a user that is a number reaches the error boundary, with the remedy', async () => {
+  const errors = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+  onTestFinished(() => errors.mockRestore());
+  const join = (options: RoomJoinOptions) => counterOf(1)({ ...options, user: 42 } as never);
+  renderHook(() => useRoom(cluster, join), { wrapper: Boundary });
+  await waitFor(() =>
+    expect(document.body.textContent).toMatch(/user must be a string.*String\(id\).*got 42/),
+  );
 });

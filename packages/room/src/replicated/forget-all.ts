@@ -1,6 +1,7 @@
 import { DoyenError, hasIndexedDb, SYSTEM_CLOCK } from '@doyen/core/internal';
 import { browserJournals, findStoredCopies } from './runtime/copies/browser.ts';
 import { CopiesIndex } from './runtime/copies/journal-index.ts';
+import { discardUnsavedWork } from './runtime/copies/unsaved-work.ts';
 
 /**
  * Deletes every room that this site has saved in this browser, as a logout should. That covers all
@@ -21,6 +22,7 @@ import { CopiesIndex } from './runtime/copies/journal-index.ts';
  * location.replace('/login');
  */
 export async function forgetAll(): Promise<void> {
+  discardUnsavedWork();
   if (!hasIndexedDb()) return;
 
   const clock = { ...SYSTEM_CLOCK, wallNow: () => Date.now() };

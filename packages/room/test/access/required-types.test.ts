@@ -53,6 +53,13 @@ test('X3a: a guard without authorize neither compiles nor runs', () => {
   expect(() => fetchGuard({ fence }, () => new Response())).toThrow(/authorize must be/);
 });
 
+test('a user that is a number neither compiles nor runs, and is told to be a string', async () => {
+  // @ts-expect-error
+  await expect(joinRoom({ ...room, server: signaling, user: 42 })).rejects.toThrow(
+    /^joinRoom\(\): user must be a string.*String\(id\).*got 42/,
+  );
+});
+
 test('D40e: a room server without storage neither compiles nor runs', () => {
   const options = { initial: {}, actions: {}, authorize: () => true };
   const upgradeStep = /pass directory or database.*directory: 'rooms' keeps/;

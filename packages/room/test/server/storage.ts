@@ -1,5 +1,4 @@
 // What depends on how a server finds, claims and stores its rooms. These also run on PostgreSQL.
-import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'vitest';
 import { SOON, type StartSite, ticket } from './site.ts';
 

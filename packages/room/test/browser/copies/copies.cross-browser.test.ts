@@ -167,6 +167,32 @@ describe.runIf(process.platform === 'linux')('saved copies', { timeout: 120_000 
     expect(await reload(tab, { cluster, secret: createSecret() })).toEqual([]);
   });
 
+  it('R29b: asks before a reload would lose a call that does not fit, and not afterward', async () => {
+    const browser = await ChromiumFixture.launch(site.origin);
+    onTestFinished(() => browser.close());
+    const { origin } = site;
+    const tab = await browser.open();
+    const session = await tab.context().newCDPSession(tab);
+    const large = Array.from({ length: 5000 }, () => crypto.randomUUID()).join('');
+    const dialogs: string[] = [];
+    tab.on('dialog', (dialog) => void dialog.dismiss().then(() => dialogs.push(dialog.type())));
+
+    await session.send('Storage.overrideQuotaForOrigin', { origin, quotaSize: 100_000 });
+    await tab.evaluate((room) => page.join(room), { cluster });
+    await tab.evaluate((given) => page.add(given), large);
+    await tab.evaluate(() => void setTimeout(() => location.reload()));
+    await expect.poll(() => dialogs, EVENTUALLY).toEqual(['beforeunload']);
+
+    await session.send('Storage.overrideQuotaForOrigin', { origin });
+    await expect
+      .poll(() => tab.evaluate((text) => page.isStored(text), large), EVENTUALLY)
+      .toBe(true);
+    await tab.evaluate(() => page.add('small'));
+    await browser.load(tab);
+    expect(await tab.evaluate((room) => page.join(room), { cluster })).toEqual([large, 'small']);
+    expect(dialogs).toHaveLength(1);
+  });
+
   it('R29: reports full, evicted and corrupt storage, and saves again afterward', async () => {
     const browser = await ChromiumFixture.launch(site.origin);
     onTestFinished(() => browser.close());
