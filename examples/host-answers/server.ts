@@ -14,6 +14,11 @@ export function attach(server: Server): void {
 
 /** Stands in for a slow API, such as a language model. */
 export function handle(request: IncomingMessage, response: ServerResponse): void {
+  if (request.method !== 'POST') {
+    response.writeHead(405).end();
+    return;
+  }
+
   // Reading the body fails if the host closes while it is sending.
   respond(request, response).catch(() => response.destroy());
 }

@@ -76,6 +76,69 @@ test.each([
   expect(sendersOf('question')).toEqual(['a', 'a', 'a', 'b']);
 });
 
+test.each([
+  { name: 'a network error', reply: networkError, withinMs: 40_000 },
+  { name: "its proxy's 502", reply: status(502), withinMs: 40_000 },
+  { name: 'a 429', reply: status(429), withinMs: 40_000 },
+  { name: 'no response', reply: hang, withinMs: 130_000 },
+])('a host that alone gets $name is replaced', async ({ reply, withinMs }) => {
+  replies = { a: reply };
+  await ask('question', 0);
+  await sim.runUntil(() => answers()[0] === 'Yes', { withinMs });
+  expect(sendersOf('question').at(-1)).toBe('b');
+});
+
+test('a host is replaced although new questions keep arriving', async () => {
+  replies = { a: networkError };
+  for (let count = 0; count < 15; count += 1) await ask('question', 3000);
+  expect(answers()).toEqual(Array(15).fill('Yes'));
+});
+
+test.each([
+  { name: 'the network', count: 1, failing: ['a', 'b', 'c'], reply: networkError, cycleMs: 10_000 },
+  { name: 'the network', count: 5, failing: ['a', 'b', 'c'], reply: networkError, cycleMs: 10_000 },
+  { name: 'a hung API', count: 1, failing: ['a', 'b', 'c'], reply: hang, cycleMs: 40_000 },
+  {
+    name: "the API's backend",
+    count: 5,
+    failing: ['question'],
+    reply: status(503),
+    cycleMs: 10_000,
+  },
+])('an outage of $name adds no requests to the retries of $count', async (outage) => {
+  const { count, failing, reply, cycleMs } = outage;
+  replies = Object.fromEntries(failing.map((name) => [name, reply]));
+  for (let asked = 0; asked < count; asked += 1) await ask('question', 0);
+
+  for (let minute = 1; minute <= 20; minute += 1) {
+    await sim.run(60_000);
+    expect(requests.length).toBeLessThanOrEqual(count * Math.ceil((minute * 60_000) / cycleMs));
+  }
+  expect(sim.node('c').leadership.epoch).toBeLessThan(15);
+
+  replies = {};
+  await sim.runUntil(() => answers().every((answer) => answer === 'Yes'), { withinMs: 60_000 });
+});
+
+test('a question that fails in a quiet room neither moves the job nor delays the next', async () => {
+  replies = { bad: networkError };
+  await ask('bad', 0);
+  for (let count = 1; count <= 8; count += 1) {
+    await sim.run(36_000);
+    await ask('good', 1000);
+    expect(answers()[count]).toBe('Yes');
+  }
+  expect(new Set(requests.map(({ member }) => member))).toEqual(new Set(['a']));
+});
+
+test('a host that is offline for 15 s keeps the job', async () => {
+  replies = { a: networkError };
+  await ask('question', 15_000);
+  replies = {};
+  await sim.runUntil(() => answers()[0] === 'Yes', { withinMs: 20_000 });
+  expect(sendersOf('question')).toEqual(['a', 'a', 'a']);
+});
+
 test('retries stay slow while everyone is signed out, until one member logs in', async () => {
   replies = { question: status(401) };
   await ask('question', 120_000);
