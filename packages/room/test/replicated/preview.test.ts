@@ -247,3 +247,23 @@ test('R22: the calls in a saved copy do not count as pending', async () => {
   await sim.runUntil(() => counts.add(list.pending) && list.isReady);
   expect([...counts]).toEqual([0]);
 });
+
+test.each(['tabs', 'quorum'] as const)(
+  'R38h: with %s, the page after a reload neither shows a pending call nor waits for it',
+  async (mode) => {
+    const { sim, list, add, leader, followers } = await room(mode);
+    const [caller] = followers;
+    sim.pause(leader);
+    const pending = list(caller).actions.add('pending');
+    await sim.run(1000);
+    expect(list(caller).preview).toEqual(['pending']);
+    await expect(
+      drive(sim, Promise.all([pending, sim.node(caller).leave()])),
+    ).rejects.toMatchObject({ code: 'left' });
+
+    sim.restart(caller);
+    await drive(sim, list(caller).ready());
+    expect([list(caller).preview, list(caller).pending]).toEqual([[], 0]);
+    expect(await add(caller, 'next')).toBe(1);
+  },
+);
