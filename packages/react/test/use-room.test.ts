@@ -408,6 +408,6 @@ test('a user that is a number reaches the error boundary, with the remedy', asyn
   const join = (options: RoomJoinOptions) => counterOf(1)({ ...options, user: 42 } as never);
   renderHook(() => useRoom(cluster, join), { wrapper: Boundary });
   await waitFor(() =>
-    expect(document.body.textContent).toMatch(/user must be a string.*String\(id\).*got 42/),
+    expect(document.body.textContent).toMatch(/user must be .*got 42\. Pass a string/),
   );
 });

@@ -56,7 +56,7 @@ test('X3a: a guard without authorize neither compiles nor runs', () => {
 test('a user that is a number neither compiles nor runs, and is told to be a string', async () => {
   // @ts-expect-error
   await expect(joinRoom({ ...room, server: signaling, user: 42 })).rejects.toThrow(
-    /^joinRoom\(\): user must be a string.*String\(id\).*got 42/,
+    /^joinRoom\(\): user must be .*got 42\. Pass a string/,
   );
 });
 

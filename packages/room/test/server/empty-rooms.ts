@@ -46,6 +46,21 @@ export function emptyRoomTests(start: StartSite): void {
     context.expect(await site.reported()).toEqual(['timer']);
   });
 
+  test.concurrent('D5a: a timer fires after the page that has led since a deploy leaves', async (context) => {
+    const site = await start(context);
+    const ann = await site.visit('ann');
+    await site.deploy();
+    await ann.actions.addLater(8000);
+    await context.expect.poll(() => ann.status, SOON).toBe('connected');
+    await context.expect.poll(() => site.ask('stored'), SOON).toContain('addLater');
+    await ann.node.leave();
+
+    const reported = async () => (await site.ask('changes')).at(-1)?.value;
+    await context.expect
+      .poll(reported, { ...SOON, timeout: 8000 + SOON.timeout })
+      .toEqual(['timer']);
+  });
+
   test.concurrent('D5a: a repeating timer does not keep an abandoned room open', async (context) => {
     const site = await abandon(context, ({ actions }) => actions.tick(4500));
     await site.closed();
