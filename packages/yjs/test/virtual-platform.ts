@@ -110,3 +110,15 @@ const EPOCH = Date.UTC(2026, 0, 1);
 
 /** The tab whose code is running, or an empty ID. */
 export const currentTab = (): string => tab.getStore() ?? '';
+
+const RealChannel = MessageChannel;
+
+/**
+ * After a pause, a deadline continues in a new task, and a real one could come virtual minutes
+ * later. The simulator itself runs in no tab, and needs a real channel.
+ */
+export function ChannelOfTab() {
+  if (!currentTab()) return new RealChannel();
+  const port1 = { onmessage: () => undefined, close: () => undefined };
+  return { port1, port2: { postMessage: () => setTimeout(() => port1.onmessage()) } };
+}

@@ -13,6 +13,8 @@ export interface Target {
   readonly protocol: Protocol;
   readonly url: string;
   readonly subprotocols: readonly string[];
+  /** Whose login the socket is meant to carry, if the application has said so. */
+  readonly user?: string | null | undefined;
 }
 
 export interface ConnectionListener {

@@ -35,7 +35,7 @@ export class Multiplexer {
     const client = this.#clientsOf(member).find((each) => each.id === id);
     switch (request.type) {
       case 'attach':
-        // A page repeats this request until it gets a reply, so the client may already exist.
+        // A page repeats this request until it gets a reply, and to have its writes confirmed.
         if (client) client.send({ type: 'accepted' });
         else if (isLeader) this.#attach(member, id, request);
         return;

@@ -14,6 +14,7 @@ import { groupAmongTabs, groupOnNode, groupsOn } from './groups.ts';
 import { HOCUSPOCUS } from './protocols/hocuspocus.ts';
 import type { Protocol } from './protocols/protocol.ts';
 import { Y_WEBSOCKET } from './protocols/y-websocket.ts';
+import { setLatestUser } from './resend.ts';
 import { type Route, VirtualSocket } from './virtual-socket.ts';
 import { explainUnshared } from './warnings.ts';
 
@@ -45,6 +46,9 @@ export interface NodeSocketOptions {
  * the other sockets stay open, and sync on the next leader's connection. On Hocuspocus, they emit
  * `open` again. Where sharing cannot work, a socket is a plain WebSocket, and logs the reason once
  * per page. Without tabs, as in server rendering, it always is.
+ *
+ * If a provider is destroyed during a failover, its last edits are sent over a short-lived
+ * WebSocket. The browser warns before it closes a page whose edits are held up.
  *
  * @param protocol - What the provider speaks.
  * @param options - `user`, or with y-websocket `node`.
@@ -80,6 +84,7 @@ export function sharedSocket(
 export function sharedSocket(name: string, options: Options): typeof WebSocket {
   const protocol = checkArguments(name, options);
   const { user, node } = options;
+  if (user) setLatestUser(user);
 
   // Start answering other members now. If this node leads without a socket of its own, their
   // requests would otherwise go unanswered until they time out.
@@ -101,7 +106,7 @@ export function sharedSocket(name: string, options: Options): typeof WebSocket {
       attach(listener) {
         // An invalid URL is left to a plain WebSocket, which throws the usual error for it.
         if (!url || unshared.has(key)) return null;
-        const group = groupOf(key, { protocol, url, subprotocols }, node);
+        const group = groupOf(key, { protocol, url, subprotocols, user }, node);
         return group ? group.add(listener) : null;
       },
       onUnshare(reason, cause) {

@@ -12,6 +12,10 @@ export function explainUnshared(reason: UnshareReason, cause?: unknown): void {
 export function warnOnce(code: string, message: string): void {
   if (warned.has(code)) return;
   warned.add(code);
+  warn(message);
+}
+
+export function warn(message: string): void {
   console.warn('%s', `[doyen] sharedSocket(): ${message}`);
 }
 

@@ -2,7 +2,7 @@ import { onTestFinished, vi } from 'vitest';
 import * as Y from 'yjs';
 import { type Autosave, autosave, mergeSave } from '../../src/index.ts';
 import { ProviderCluster, type ProviderClusterOptions, type Tab } from '../provider-cluster.ts';
-import { currentTab, runAs } from '../virtual-platform.ts';
+import { ChannelOfTab, runAs } from '../virtual-platform.ts';
 
 /** How the endpoint treats a request: it works, fails in some way, or answers with a status. */
 export type Condition = 'ok' | 'offline' | 'hang' | 'lose-reply' | number | (() => Response);
@@ -160,18 +160,6 @@ export class Office {
     this.cluster.close();
     vi.restoreAllMocks();
   }
-}
-
-const RealChannel = MessageChannel;
-
-/**
- * After a pause, a deadline continues in a new task, and a real one could come virtual minutes
- * later. The simulator itself runs in no tab, and needs a real channel.
- */
-function ChannelOfTab() {
-  if (!currentTab()) return new RealChannel();
-  const port1 = { onmessage: () => undefined, close: () => undefined };
-  return { port1, port2: { postMessage: () => setTimeout(() => port1.onmessage()) } };
 }
 
 /** Returns a stored document in which every other character has been deleted. */

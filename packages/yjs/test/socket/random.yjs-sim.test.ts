@@ -19,14 +19,20 @@ const SETUPS: readonly OfficeOptions[] = [
 ];
 
 /** Runs edits between random faults, and then checks every tab that is still open. */
-async function play(options: OfficeOptions & { seed: number }, hasOutages: boolean) {
+async function play(
+  options: OfficeOptions & { seed: number },
+  { hasOutages = false, isReopening = false } = {},
+) {
   const office = new SimulatedOffice(options);
   const { sim, network } = office;
   const dice = new Dice(options.seed);
   const editors = new Map<string, Editor>();
   const outsiders = new Map<string, Editor>();
-  /** The edits of each tab. Those of a tab that has ended may be lost. */
+  /** The edits of each provider. Those of a tab that has ended may be lost. */
   const edits = new Map<Editor, string[]>();
+  /** The edits that a plain socket would have sent, of the providers that were then destroyed. */
+  const lastEdits: { room: string; tab: string; pieces: string[]; at: number }[] = [];
+  const stops: { tab: string; at: number }[] = [];
   const crashed: string[] = [];
   let count = 0;
 
@@ -64,8 +70,21 @@ async function play(options: OfficeOptions & { seed: number }, hasOutages: boole
   };
   const victim = () => {
     const leader = sim.awake.find((id) => sim.node(id).leadership.isSelf);
-    return leader && dice.once(2) ? leader : dice.pick(sim.awake);
+    const tab = leader && dice.once(2) ? leader : dice.pick(sim.awake);
+    stops.push({ tab, at: sim.now });
+    return tab;
   };
+  /** Types in a tab, closes its document, and opens it again. The tab stays. */
+  function reopen(tab: string): void {
+    const editor = editors.get(tab) as Editor;
+    write(editor);
+    // A provider that has seen an outage may have edits that no socket would have sent.
+    if (editor.provider.synced && editor.statuses.length === 1) {
+      lastEdits.push({ room: editor.room, tab, pieces: edits.get(editor) ?? [], at: sim.now });
+    }
+    editor.destroy();
+    editors.set(tab, office.open(tab, { room: editor.room }));
+  }
   const faults = {
     open,
     close() {
@@ -101,8 +120,11 @@ async function play(options: OfficeOptions & { seed: number }, hasOutages: boole
     },
   };
   async function type(ms: number): Promise<void> {
-    for (const end = sim.now + ms; sim.now <= end; await run(dice.below(400)))
-      write(editors.get(dice.pick(sim.awake)) ?? dice.pick([...outsiders.values()]));
+    for (const end = sim.now + ms; sim.now <= end; await run(dice.below(400))) {
+      const editor = editors.get(dice.pick(sim.awake)) ?? dice.pick([...outsiders.values()]);
+      if (isReopening && editor.tab !== '' && dice.once(6)) reopen(editor.tab);
+      else write(editor);
+    }
   }
 
   const outages = options.engine === 'tabs' ? (['outage', 'print', 'print'] as const) : OUTAGE;
@@ -120,7 +142,19 @@ async function play(options: OfficeOptions & { seed: number }, hasOutages: boole
   const settlesAt = () => Math.min(Math.max(heldUpAt, endedAt), endedAt + 20_000) + 8000;
   while (sim.now < settlesAt()) await run(250);
   // A provider that has reconnected is without its cursor for up to 15 s, also on a plain socket.
-  if (hasOutages || fallbacks.length > 0) await sim.run(32_000);
+  // The cursor of one that was destroyed during a failover stays for 30 s (Y36).
+  if (hasOutages || isReopening || fallbacks.length > 0) await sim.run(32_000);
+
+  // A tab that ends or pauses right afterward takes its own second attempt with it.
+  for (const { room, tab, pieces, at } of lastEdits) {
+    if (stops.some((stop) => stop.tab === tab && stop.at >= at && stop.at < at + 1000)) continue;
+    const text = textOf({ doc: await office.document(room) });
+    expect(
+      pieces.filter((piece) => !text.includes(piece)),
+      `lost by ${tab} at ${at}`,
+    ).toEqual([]);
+  }
+  expect(lastEdits.length > 0).toBe(isReopening);
 
   for (const editor of editors.values()) {
     const { room, tab } = editor;
@@ -169,11 +203,15 @@ const OUTAGE = ['outage'] as const;
 
 describe.each(SETUPS)('$protocol with the $engine engine', (setup) => {
   it.each(seeds(8))('Y31, Y36: no tab notices a failover (seed %i)', (seed) =>
-    play({ ...setup, seed }, false),
+    play({ ...setup, seed }),
   );
 
   it.each(seeds(4))(
     'Y35, Y40: tabs lose no edit to outages, printing and failovers (seed %i)',
-    (seed) => play({ ...setup, seed }, true),
+    (seed) => play({ ...setup, seed }, { hasOutages: true }),
+  );
+
+  it.each(seeds(8))('Y44: a destroyed provider loses no edit to a failover (seed %i)', (seed) =>
+    play({ ...setup, seed }, { isReopening: true }),
   );
 });

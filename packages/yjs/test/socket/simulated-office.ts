@@ -12,7 +12,7 @@ import { sharedSocket } from '../../src/index.ts';
 import { groupOnNode } from '../../src/socket/groups.ts';
 import { HOCUSPOCUS } from '../../src/socket/protocols/hocuspocus.ts';
 import { VirtualSocket } from '../../src/socket/virtual-socket.ts';
-import { enter, exit, own, runAs } from '../virtual-platform.ts';
+import { ChannelOfTab, enter, exit, own, runAs } from '../virtual-platform.ts';
 import { Network, type ServerEnd } from './network.ts';
 
 export interface OfficeOptions {
@@ -55,6 +55,7 @@ export class SimulatedOffice {
     this.network = new Network(this.sim, (end) => this.serve(end));
     enter(this.sim);
     vi.stubGlobal('WebSocket', this.network.WebSocket);
+    vi.stubGlobal('MessageChannel', ChannelOfTab);
     onTestFinished(() => this.close());
   }
 

@@ -1,0 +1,47 @@
+import type { Target } from './connection.ts';
+import type { Frame } from './messages.ts';
+import { isAnswer, readHead } from './protocols/protocol.ts';
+
+/**
+ * Sends frames over a short-lived socket of their own, in one attempt. Yjs ignores the edits that
+ * the server already has.
+ *
+ * @param frames - The last is a sync request, whose answer shows that the server has read them.
+ */
+export function resend(target: Target, login: Frame | undefined, frames: Frame[]): Promise<void> {
+  const { protocol, url, subprotocols, user } = target;
+  if (user && user !== latestUser) throw new Error('another user has logged in');
+
+  const socket = new WebSocket(url, [...subprotocols]);
+  socket.binaryType = 'arraybuffer';
+  const send = (frame: Frame): void => socket.send(frame as Uint8Array<ArrayBuffer>);
+  const timer = setTimeout(() => socket.close(), RESEND_MS);
+
+  return new Promise((resolve, reject) => {
+    socket.onopen = () => {
+      if (login) send(login);
+      frames.forEach(send);
+    };
+    socket.onmessage = ({ data }) => {
+      // A server that checks the login first may have dropped whatever came before it spoke.
+      frames.splice(0).forEach(send);
+
+      const head = readHead(protocol, typeof data === 'string' ? data : new Uint8Array(data));
+      if (isAnswer(head)) resolve();
+      if (isAnswer(head) || (head && protocol.isRefusal?.(head))) socket.close();
+    };
+    socket.onclose = () => {
+      clearTimeout(timer);
+      reject(new Error('the server has not accepted them'));
+    };
+  });
+}
+
+/** Records who is logged in. A new socket would carry their cookie, whoever made the edits. */
+export function setLatestUser(user: string): void {
+  latestUser = user;
+}
+
+let latestUser: string | undefined;
+
+const RESEND_MS = 10_000;

@@ -1,0 +1,135 @@
+// A user types and leaves while the leader cannot pass the edits on. A plain socket is the control.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import type { app as pageApp } from './app.ts';
+import { EVENTUALLY, type Office, type Writer } from './office.ts';
+
+declare const app: typeof pageApp;
+
+export function describeLastEdits(start: () => Promise<Office>, isShared: boolean): void {
+  async function openTwo() {
+    const office = await start();
+    const [first, second] = [await office.open('first'), await office.open('second')];
+    await office.untilSockets(isShared ? 1 : 2);
+    const text = (await office.server.document(second.entry.room)).getText('text');
+    return { office, first, second, saved: () => text.toString() };
+  }
+
+  it.each(['hangs', 'closes', 'is replacing its connection'] as const)(
+    'Y44: the last edits of a closed document arrive, although the first tab %s',
+    async (fault) => {
+      const { office, first, second, saved } = await openTwo();
+      // The next connection never gets as far as a handshake, so the exit falls inside the move.
+      let isHeld = false;
+      office.server.intercept = () => {
+        const isFirst = !isHeld && isShared && fault !== 'hangs';
+        isHeld = true;
+        return !isFirst;
+      };
+
+      if (fault === 'hangs') await first.tab.stop();
+      else if (fault === 'closes') await first.tab.close();
+      else await reopenIn(first);
+      if (isShared && fault !== 'hangs') await expect.poll(() => isHeld, EVENTUALLY).toBe(true);
+
+      await second.run(typeAndLeave);
+      await expect.poll(saved, EVENTUALLY).toBe('ab');
+      if (fault === 'hangs') first.tab.resume();
+    },
+  );
+
+  it('Y44: twelve ordinary exits open no connection', async () => {
+    const { office, second } = await openTwo();
+    for (let visit = 0; visit < 12; visit++) {
+      const room = `visit-${visit}`;
+      const writer = await office.begin('second', { tab: second.tab, room });
+      await writer.until({ isSaved: true });
+      const count = office.server.connectionCount;
+
+      await writer.run(typeAndLeave);
+      const text = (await office.server.document(room)).getText('text');
+      await expect.poll(() => text.toString(), EVENTUALLY).toBe('ab');
+      // The last wait is longer than the one for the leader's confirmation.
+      await sleep(visit === 11 ? 1000 : 0);
+      expect(office.server.connectionCount).toBe(count);
+    }
+  });
+
+  it("Y44a: Ann's last edits are not sent with Bob's cookie", async () => {
+    const { office, first, second, saved } = await openTwo();
+    const cookies: string[] = [];
+    office.server.judge = ({ cookie, token }) => {
+      if (token !== 'outsider') cookies.push(cookie);
+      return 'write';
+    };
+    await first.tab.stop();
+
+    await second.run((room) => {
+      app.at(room).write('a');
+      app.at(room).destroy();
+      Reflect.set(document, 'cookie', 'login=bob');
+      app.sharedSocket('y-websocket', { user: 'bob' });
+    });
+    const outcome = () => second.run(() => app.warnings.join());
+    if (isShared) await expect.poll(outcome, EVENTUALLY).toContain('another user has logged in');
+    await sleep(1000);
+    expect([cookies, saved()]).toEqual([[], isShared ? '' : 'a']);
+    first.tab.resume();
+  });
+
+  it('Y44a: edits that the server has refused are not sent with the next login', async () => {
+    const { office, second } = await openTwo();
+    office.server.judge = ({ cookie }) => (cookie === 'login=bob' ? 'write' : 'deny');
+    const refused = await office.begin('second', { tab: second.tab, room: 'refused' });
+    await refused.until({ refusalCount: 1 });
+    await refused.tryToWrite('x');
+    expect(await refused.run(wouldPrompt)).toBe(false);
+
+    await refused.run(() => Reflect.set(document, 'cookie', 'login=bob'));
+    await refused.run(typeAndLeave);
+    await sleep(1000);
+    expect((await office.server.document('refused')).getText('text').toString()).toBe('');
+  });
+
+  it('Y45: while the first tab hangs, only a page with edits on their way prompts', async () => {
+    const { office, first, second } = await openTwo();
+    const reader = await office.open('reader', { tab: await office.newPatientTab() });
+    const author = await office.open('author', { tab: await office.newPatientTab() });
+    await second.tab.close();
+    await first.tab.stop();
+
+    await author.tryToWrite('a');
+    await expect.poll(() => author.run(wouldPrompt), EVENTUALLY).toBe(isShared);
+    expect(await reader.run(wouldPrompt)).toBe(false);
+
+    first.tab.resume();
+    await expect.poll(() => author.run(wouldPrompt), EVENTUALLY).toBe(false);
+    await (await office.colleague(author)).until({ letters: 'a' });
+  });
+}
+
+/** Opens a document, closes it and opens it again, which takes a new connection. */
+function reopenIn({ tab, entry }: Writer): Promise<void> {
+  const room = entry.kind === 'y-websocket' ? entry.room : 'reopened';
+  return tab.evaluate(
+    async (given) => {
+      await app.open(given);
+      // Hocuspocus logs in asynchronously.
+      await new Promise((resolve) => setTimeout(resolve));
+      app.at(given.room).destroy();
+      await app.open(given);
+    },
+    { ...entry, room, sessionAwareness: false },
+  );
+}
+
+/** Runs in the page. */
+function typeAndLeave(room: string): void {
+  for (const letter of 'ab') app.at(room).write(letter);
+  app.at(room).destroy();
+}
+
+/** Runs in the page. */
+function wouldPrompt(): boolean {
+  return !dispatchEvent(new Event('beforeunload', { cancelable: true }));
+}
