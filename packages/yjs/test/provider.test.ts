@@ -43,6 +43,11 @@ describe('options', () => {
     expect(() => doyenProvider(new Y.Doc(), options)).toThrow(name);
   });
 
+  test('Y8b: a numeric room is told to be a string', async () => {
+    const options = { ...(await lone()), room: 42 } as unknown as ProviderOptions;
+    expect(() => doyenProvider(new Y.Doc(), options)).toThrow(/room must be a string.*42/);
+  });
+
   test.each(['url', 'user', 'params', 'fallback', 'WebSocket'])(
     'Y8b: the option %s points to sharedSocket(), without quoting its value',
     (name) => {

@@ -41,7 +41,7 @@ const RULES: Rules<ProviderOptions> = {
   node: { expected: 'a node', isMet: (value) => hasMethods(value, 'channel') },
   room: {
     type: 'string',
-    expected: `1 to ${MAX_ROOM_BYTES} bytes of UTF-8 without control characters`,
+    expected: `a string of 1 to ${MAX_ROOM_BYTES} bytes of UTF-8 without control characters`,
     isMet: (value) => isName(value) && byteLength(value) <= MAX_ROOM_BYTES,
   },
   connect: BOOLEAN,
