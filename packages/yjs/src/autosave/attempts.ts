@@ -1,11 +1,20 @@
 import { ALARM_CLOCK, type DoyenError, setDeadline, withResolvers } from '@doyen/core/internal';
-import { timeoutError } from './endpoint.ts';
+import { type PostOptions, retryAfterMs, timeoutError } from './endpoint.ts';
 
 interface Attempt {
   /** Settles when the attempt ends, or rejects once it is overdue. */
   readonly outcome: Promise<void>;
   /** Whether it has taken 10 s. It goes on, because it may only be slow. */
   isOverdue: boolean;
+}
+
+/** How an attempt has ended. Times are readings of `performance.now()`. */
+interface Result {
+  readonly endedAt: number;
+  readonly durationMs: number;
+  /** Its failure, even if that is not shown. */
+  readonly error: DoyenError | undefined;
+  readonly retryAfterMs: number;
 }
 
 /** Runs the attempts to save, and remembers how the last ones went. */
@@ -15,15 +24,14 @@ export class Attempts {
   error: DoyenError | undefined;
   /** How many of this page's own attempts have failed in a row. */
   failureCount = 0;
-  /** When the last attempt ended, and how long it took. */
-  last: { readonly endedAt: number; readonly durationMs: number } | undefined;
+  last: Result | undefined;
   /** Whether another member has saved since this page's last failure. */
   #isExcused = false;
-  readonly #save: () => Promise<void>;
+  readonly #save: (options: PostOptions) => Promise<void>;
   readonly #onChange: () => void;
 
   /** @param save - Rejects only with a `DoyenError`. */
-  constructor(save: () => Promise<void>, onChange: () => void) {
+  constructor(save: (options: PostOptions) => Promise<void>, onChange: () => void) {
     this.#save = save;
     this.#onChange = onChange;
   }
@@ -32,14 +40,14 @@ export class Attempts {
    * Starts an attempt, unless one is running. One that is overdue is replaced, or a lost request
    * would hold up `flush()` although the server is well. A caller may ignore the outcome.
    */
-  start(): Promise<void> {
+  start(options: PostOptions = {}): Promise<void> {
     if (this.current && !this.current.isOverdue) return this.current.outcome;
 
     const { promise: outcome, resolve, reject } = withResolvers<void>();
     // `error` reports a failure that nobody awaits.
     outcome.catch(() => undefined);
     this.current = { outcome, isOverdue: false };
-    void this.#run(this.current, reject).then(resolve);
+    void this.#run(this.current, options, reject).then(resolve);
     return outcome;
   }
 
@@ -52,7 +60,11 @@ export class Attempts {
     this.error = undefined;
   }
 
-  async #run(attempt: Attempt, reject: (error: DoyenError) => void): Promise<void> {
+  async #run(
+    attempt: Attempt,
+    options: PostOptions,
+    reject: (error: DoyenError) => void,
+  ): Promise<void> {
     const startedAt = performance.now();
     const onOverdue = (): void => {
       attempt.isOverdue = true;
@@ -63,13 +75,22 @@ export class Attempts {
     };
     const cancelDeadline = setDeadline(onOverdue, SLOW_MS, ALARM_CLOCK);
 
-    const error = await this.#save().catch((failure: DoyenError) => failure);
+    const error = await this.#save(options).then(
+      () => undefined,
+      (failure: DoyenError) => failure,
+    );
     cancelDeadline();
     if (error) reject(error);
     if (attempt !== this.current) return;
 
     this.current = undefined;
-    this.last = { endedAt: performance.now(), durationMs: performance.now() - startedAt };
+    const endedAt = performance.now();
+    this.last = {
+      endedAt,
+      durationMs: endedAt - startedAt,
+      error,
+      retryAfterMs: retryAfterMs(error),
+    };
     this.failureCount = error ? this.failureCount + 1 : 0;
     this.error = error && !this.#isExcused ? error : undefined;
     this.#isExcused = false;

@@ -23,8 +23,9 @@ import { Saver } from './saver.ts';
  *
  * The leader saves for everyone, about once a second while anyone types, and passes the server's
  * receipt on. Any other page saves what no receipt has covered within about four seconds. Failures
- * are retried with backoff, and the browser warns before it closes a page whose own edits are
- * unsaved. It does not use `lead()`, so the node can have a job of its own.
+ * are retried with backoff, or after a response's `Retry-After`, and the browser warns before it
+ * closes a page whose own edits are unsaved. It does not use `lead()`, so the node can have a job
+ * of its own.
  *
  * A subdocument needs its own provider and `autosave()`.
  *
@@ -103,7 +104,8 @@ export interface Autosave {
 
   /**
    * Stops following the document, and emits nothing more. Whatever is unsaved is sent now, and
-   * again until the server has stored or refused it.
+   * again until the server has stored it, or has refused it for 30 s. A 413 is final, and so are
+   * 401 and 403 unless you pass `fetch`. This autosave never sends a later edit.
    *
    * Idempotent. Runs automatically when the document is destroyed, but not when its provider is
    * destroyed or its node leaves. The editor may still be open then, so the page saves alone.

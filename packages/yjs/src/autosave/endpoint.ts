@@ -22,8 +22,17 @@ export interface Reply {
   readonly receipt: Edits;
 }
 
+export interface PostOptions {
+  /** Whether a timer has started the request, after a failure. */
+  readonly isRetry?: boolean;
+}
+
 /** Sends one request. @throws {@link DoyenError} for any failure. */
-export async function post({ url, fetch: send = fetch }: Endpoint, request: Body): Promise<Reply> {
+export async function post(
+  { url, fetch: send = fetch }: Endpoint,
+  request: Body,
+  { isRetry }: PostOptions,
+): Promise<Reply> {
   const body = encodeBody(REQUEST, request);
   const isSmall = body.length < MAX_KEEPALIVE_BYTES;
   const controller = new AbortController();
@@ -34,11 +43,14 @@ export async function post({ url, fetch: send = fetch }: Endpoint, request: Body
   let response: Response | undefined;
   try {
     const headers = { 'content-type': 'application/octet-stream' };
-    // A hidden page may be closing, and only a keepalive request outlives it.
-    const keepalive = isSmall && Boolean(globalThis.document?.hidden);
+    // A hidden page may be closing, and only a keepalive request outlives it. All of a page's
+    // keepalive requests share 64 KiB, so a retry could keep failing on that, or take the share of
+    // the save at closing.
+    const keepalive = isSmall && !isRetry && Boolean(globalThis.document?.hidden);
     const sending = send(url, { method: 'POST', headers, body, signal, keepalive });
     // The application's function may wait for a token, and ignore the signal meanwhile.
     response = await abortable(Promise.resolve(sending), signal);
+    if (!response.ok && keepalive) drain(response);
     if (!response.ok) throw response;
 
     cancelDeadline();
@@ -56,8 +68,28 @@ export function isRefusal(error: DoyenError | undefined): boolean {
   return Object.values(REFUSALS).some((code) => code === error?.code);
 }
 
+/** Returns how long the response behind an error has asked to wait, or 0 (RFC 9110, 10.2.3). */
+export function retryAfterMs(error: DoyenError | undefined): number {
+  const header = (name: string): string => Object(error?.cause).headers?.get?.(name) ?? '';
+  const value = header('retry-after');
+  if (/^\d+$/.test(value)) return Number(value) * 1000;
+
+  // The device's clock may be wrong, so a date is compared with the server's own.
+  return Date.parse(value) - (Date.parse(header('date')) || Date.now()) || 0;
+}
+
 export function timeoutError(): DoyenError {
   return new DoyenError('timeout', 'autosave(): the endpoint has not answered within 10 s.');
+}
+
+/**
+ * Chromium counts a keepalive request against the page's 64 KiB until its reply has been read. This
+ * reads a copy, because the application gets the response as its error's `cause`.
+ */
+function drain(response: Response): void {
+  if (response.bodyUsed) return;
+  // The status is reported either way, and a body that fails has ended too.
+  void Promise.allSettled([response.clone().arrayBuffer()]);
 }
 
 function readReply(bytes: ArrayBuffer): Reply {

@@ -6,7 +6,7 @@ import { isolate } from '../provider/router.ts';
 import { hasReached } from '../provider/update.ts';
 import { Attempts } from './attempts.ts';
 import { covers, type Edits, editsOf, updateBeyond, without } from './edits.ts';
-import { type Endpoint, isRefusal, post, type Reply } from './endpoint.ts';
+import { type Endpoint, isRefusal, type PostOptions, post, type Reply } from './endpoint.ts';
 import { nextRequestAt } from './schedule.ts';
 import { UnsavedEdits } from './unsaved-edits.ts';
 
@@ -17,7 +17,7 @@ import { UnsavedEdits } from './unsaved-edits.ts';
 export class Saver implements SaveListener {
   readonly unsaved = new UnsavedEdits();
   readonly attempts = new Attempts(
-    () => this.#save(),
+    (options) => this.#save(options),
     () => this.onChange(),
   );
   /** Whether the document has included the server's copy. */
@@ -25,16 +25,21 @@ export class Saver implements SaveListener {
   /** Whether it has stopped following the document. */
   isClosed = false;
   readonly #provider: DoyenProvider;
+  /** What is saved. Once this is closed, it is a copy, which later edits cannot reach. */
+  #doc: Y.Doc;
   readonly #endpoint: Endpoint;
   readonly #notify: () => void;
   readonly #jitter = Math.random();
   /** Aborts once it is closed and has nothing more to try. */
   readonly #end = new AbortController();
+  /** Set while the endpoint keeps refusing the closed document. */
+  #giveUpAt: number | undefined;
   #next: { readonly at: number; readonly alarm: Alarm } | undefined;
 
   /** @param notify - Called whenever the public state may have changed. */
   constructor(provider: DoyenProvider, endpoint: Endpoint, notify: () => void) {
     this.#provider = provider;
+    this.#doc = provider.doc;
     this.#endpoint = endpoint;
     this.#notify = notify;
 
@@ -76,18 +81,21 @@ export class Saver implements SaveListener {
   /** Stops following the document, and starts to save the rest. */
   close(): void {
     this.isClosed = true;
-    this.#provider.doc.off('beforeObserverCalls', this.#record);
-    this.#provider.doc.off('afterTransaction', this.onChange);
-    this.#provider.session.saveListeners.delete(this);
+    const { doc, session } = this.#provider;
+    doc.off('beforeObserverCalls', this.#record);
+    doc.off('afterTransaction', this.onChange);
+    session.saveListeners.delete(this);
+
+    // The application may now empty or reuse its document. Copying a large one takes a while, so
+    // that is skipped if no request can follow.
+    this.#doc = new Y.Doc({ gc: doc.gc, gcFilter: doc.gcFilter });
+    if (this.unsaved.hasAny || this.attempts.current) {
+      Y.applyUpdate(this.#doc, Y.encodeStateAsUpdate(doc));
+    }
 
     if (this.unsaved.hasAny) void this.attempts.start();
     closedSavers.add(this);
     this.onChange();
-
-    if (closedSavers.size > MAX_CLOSED_DOCUMENTS) {
-      const [oldest = this] = closedSavers;
-      oldest.#giveUp(`${MAX_CLOSED_DOCUMENTS} newer ones are waiting to be saved too.`);
-    }
   }
 
   /** A failure matters only while there is something to load or to save. */
@@ -110,9 +118,8 @@ export class Saver implements SaveListener {
 
   readonly onChange = (): void => {
     if (this.isClosed) {
-      const { current, error } = this.attempts;
       if (!this.unsaved.hasAny) this.#stop();
-      else if (!current && error && isRefusal(error)) this.#giveUp(error.message);
+      else if (!this.attempts.current) this.#giveUpIfRefused();
     }
 
     this.#schedule();
@@ -127,7 +134,7 @@ export class Saver implements SaveListener {
   /** This may be the page's last task, so it cannot wait for a request that is under way. */
   readonly #saveIfHidden = (): void => {
     if (!document.hidden || !this.unsaved.hasAny) return;
-    const shown = Y.snapshot(this.#provider.doc);
+    const shown = Y.snapshot(this.#doc);
     // If this fails and the page lives on, the next attempt reports that.
     this.#exchange(this.unsaved.receipt ?? Y.emptySnapshot, shown).catch(() => undefined);
   };
@@ -139,13 +146,13 @@ export class Saver implements SaveListener {
     event.returnValue = true;
   };
 
-  async #save(): Promise<void> {
-    const shown = Y.snapshot(this.#provider.doc);
+  async #save(options: PostOptions): Promise<void> {
+    const shown = Y.snapshot(this.#doc);
 
     // Without a receipt, assume that the server has everything, so that the request only loads. A
     // page that sent its whole copy could never open a document that exceeds the endpoint's limit.
-    let receipt = await this.#exchange(this.unsaved.receipt ?? shown, shown);
-    if (!covers(receipt, shown)) receipt = await this.#exchange(receipt, shown);
+    let receipt = await this.#exchange(this.unsaved.receipt ?? shown, shown, options);
+    if (!covers(receipt, shown)) receipt = await this.#exchange(receipt, shown, options);
 
     if (!covers(receipt, shown)) {
       const message = 'autosave(): the endpoint has replied, but has not kept the edits.';
@@ -158,17 +165,17 @@ export class Saver implements SaveListener {
    *
    * @param shown - The document's edits before the request.
    */
-  async #exchange(known: Edits, shown: Edits): Promise<Edits> {
-    const { doc, session } = this.#provider;
+  async #exchange(known: Edits, shown: Edits, options: PostOptions = {}): Promise<Edits> {
+    const doc = this.#doc;
     const request = { stateVector: Y.encodeStateVector(doc), update: updateBeyond(known, doc) };
-    const reply = await post(this.#endpoint, request);
+    const reply = await post(this.#endpoint, request, options);
     const { receipt } = reply;
 
     // Members have loaded the older deletions themselves, which can be 100 kB. One that has missed
     // some finds that the receipt does not cover its edits, and sends a request of its own.
     const previous = this.unsaved.receipt;
     const news = previous ? without(receipt, previous) : Y.emptySnapshot;
-    session.sendReceipt(Y.createSnapshot(news.ds, receipt.sv));
+    this.#provider.session.sendReceipt(Y.createSnapshot(news.ds, receipt.sv));
 
     // The receipt comes first, so that the reply's edits are not taken for unsaved ones.
     this.unsaved.replaceReceipt(receipt, shown);
@@ -200,14 +207,15 @@ export class Saver implements SaveListener {
 
   #schedule(): void {
     const isWaiting = !this.attempts.current && !this.#end.signal.aborted;
-    const at = isWaiting ? this.#nextRequestAt : undefined;
+    const at = isWaiting ? Math.min(this.#nextRequestAt, this.#giveUpAt ?? Infinity) : undefined;
     if (at === this.#next?.at) return;
 
     this.#next?.alarm.cancel();
     this.#next = undefined;
     if (at === undefined) return;
     const delayMs = Math.max(0, at - performance.now());
-    this.#next = { at, alarm: new Alarm(() => void this.attempts.start(), delayMs) };
+    const start = () => void this.attempts.start({ isRetry: this.attempts.failureCount > 0 });
+    this.#next = { at, alarm: new Alarm(start, delayMs) };
   }
 
   get #nextRequestAt(): number {
@@ -217,9 +225,27 @@ export class Saver implements SaveListener {
       jitter: this.#jitter,
       last: this.attempts.last,
       failureCount: this.attempts.failureCount,
+      closedCount: this.isClosed ? closedSavers.size : 0,
       unsavedSince: this.unsaved.since,
       receiptAt: this.unsaved.receiptAt,
     });
+  }
+
+  /** A refusal can be temporary, as with an expired token, or a proxy's 404 during a deploy. */
+  #giveUpIfRefused(): void {
+    const { error, endedAt = 0 } = this.attempts.last ?? {};
+    if (!error || !isRefusal(error)) {
+      this.#giveUpAt = undefined;
+      return;
+    }
+
+    // The application's `fetch` keeps its login. Without one, a retry could carry the cookie of the
+    // next user.
+    const isLoggedOut = error.code === 'access-denied' && !this.#endpoint.fetch;
+    this.#giveUpAt ??= endedAt + REFUSAL_MS;
+    if (isLoggedOut || error.code === 'too-large' || endedAt >= this.#giveUpAt) {
+      this.#giveUp(error.message);
+    }
   }
 
   #giveUp(reason: string): void {
@@ -238,6 +264,7 @@ export class Saver implements SaveListener {
   }
 }
 
-/** Those that are still trying to save, oldest first. Each keeps its document in memory. */
+/** Those that are still trying to save. Each keeps its document in memory. */
 const closedSavers = new Set<Saver>();
-const MAX_CLOSED_DOCUMENTS = 100;
+/** How long a closed document is retried while the endpoint refuses it. */
+const REFUSAL_MS = 30_000;

@@ -5,9 +5,13 @@ export interface ScheduleFacts {
   /** The page's own number in [0, 1), so that one page's receipt spares the others a request. */
   readonly jitter: number;
   /** Its last attempt, if it has made one. */
-  readonly last: { readonly endedAt: number; readonly durationMs: number } | undefined;
+  readonly last:
+    | { readonly endedAt: number; readonly durationMs: number; readonly retryAfterMs: number }
+    | undefined;
   /** How many attempts in a row have failed. */
   readonly failureCount: number;
+  /** If the document is closed, how many of the page's closed documents are waiting to be saved. */
+  readonly closedCount: number;
   /** When the oldest unsaved edit reached the page, if there is one. */
   readonly unsavedSince: number | undefined;
   /** When the last receipt arrived, from the server or from a member. */
@@ -19,7 +23,7 @@ export interface ScheduleFacts {
  * not in charge wait longer, so the leader's receipt normally leaves them nothing to do.
  */
 export function nextRequestAt(facts: ScheduleFacts): number {
-  const { isInCharge, jitter, last, failureCount, unsavedSince, receiptAt } = facts;
+  const { isInCharge, jitter, last, failureCount, closedCount, unsavedSince, receiptAt } = facts;
   const patienceMs = isInCharge ? 0 : PATIENCE_MS + jitter * SAVE_MS;
 
   // The first request loads the document, and does not wait for an election.
@@ -27,7 +31,10 @@ export function nextRequestAt(facts: ScheduleFacts): number {
 
   if (failureCount > 0) {
     const backoffMs = Math.min(SAVE_MS * 2 ** failureCount, MAX_RETRY_MS);
-    return last.endedAt + backoffMs + patienceMs;
+    // No document is given up, so they slow down instead of flooding an endpoint that is failing.
+    const crowding = Math.max(1, closedCount / MAX_CLOSED_AT_FULL_RATE);
+    const askedMs = Math.min(last.retryAfterMs, MAX_RETRY_AFTER_MS);
+    return last.endedAt + Math.max(backoffMs * crowding, askedMs) + patienceMs;
   }
 
   if (unsavedSince === undefined) return Math.max(last.endedAt, receiptAt) + POLL_MS + patienceMs;
@@ -48,5 +55,8 @@ const PATIENCE_MS = 2000;
 /** An idle page still fetches what was saved by people whom no member can reach. */
 const POLL_MS = 10_000;
 const MAX_RETRY_MS = 8000;
+/** A proxy's maintenance page may ask for hours, and be gone in minutes. */
+const MAX_RETRY_AFTER_MS = 300_000;
+const MAX_CLOSED_AT_FULL_RATE = 100;
 const REST_FACTOR = 4;
 const MAX_REST_MS = 15_000;

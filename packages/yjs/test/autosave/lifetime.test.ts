@@ -131,21 +131,116 @@ describe('closing a document', () => {
     expect([first.statuses, second.statuses]).toEqual([[], ['save-failed', 'too-large']]);
   });
 
-  test('Y57: ends its retries at a refusal, which is logged, and flush() still works', async () => {
+  test.each([
+    ['loading', 'ok'],
+    ['saving', 'ok'],
+    ['saving', 503],
+  ] as const)(
+    'Y57: saves nothing that follows, if it was %s and gets %s',
+    async (phase, condition) => {
+      const office = await Office.start({ nodes: 1 });
+      const editor = office.open('n1', 'notes', documentWith('a'));
+      await office.sim.run(phase === 'loading' ? 10 : 3000);
+      office.condition = condition;
+      editor.type('b');
+      void editor.saving.flush().catch(() => undefined);
+      editor.type('c');
+
+      editor.act(() => editor.saving.destroy());
+      editor.text.delete(0, 3);
+      editor.type('the next note');
+      await office.sim.run(1000);
+      office.condition = 'ok';
+      await office.sim.run(10_000);
+      expect(office.stored()).toBe('abc');
+    },
+  );
+
+  test('Y57: applies no reply that arrives afterward', async () => {
     const office = await Office.start({ nodes: 1 });
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
-    const [editor] = await office.openAll('n1');
-    office.condition = 403;
+    office.documents.set('notes', Y.encodeStateAsUpdate(documentWith('Title')));
+    const editor = office.open('n1');
+    await office.sim.run(10);
+    editor.act(() => editor.saving.destroy());
+    await office.sim.run(1000);
+    expect([office.requests.length, editor.text.toString()]).toEqual([1, '']);
+    await expect(editor.saving.whenLoaded()).rejects.toMatchObject({ code: 'left' });
+  });
+
+  test('Y57: still sends the deleted text of a document with gc: false', async () => {
+    const office = await Office.start({ nodes: 1 });
+    const editor = office.open('n1', 'notes', new Y.Doc({ gc: false }));
+    await office.sim.run(3000);
+    editor.type('history');
+    editor.text.delete(0, 7);
+    editor.act(() => editor.saving.destroy());
+    expect(new TextDecoder().decode(office.requests.at(-1)?.init.body as Uint8Array)).toContain(
+      'history',
+    );
+  });
+
+  test.each([
+    [401, false],
+    [403, false],
+    [404, false],
+    [404, true],
+  ])('Y57: outlasts %i for 29 s (cookies: %s)', async (status, usesCookies) => {
+    const office = await Office.start({ nodes: 1 });
+    const editor = office.attach(office.cluster.open('n1', 'notes'), { usesCookies });
+    await office.sim.run(3000);
+    office.condition = status;
     editor.type('text');
-    await office.until(editor, 'access-denied');
     editor.act(() => editor.doc.destroy());
-    await office.sim.run(100);
-    expect([timerCount('n1'), warn.mock.calls.length]).toEqual([0, 1]);
+    await office.sim.run(29_000);
 
     office.condition = 'ok';
-    expect(await office.outcomeOf(editor.saving.flush())).toBe('resolved');
-    expect(office.stored()).toBe('text');
+    expect(await office.untilStored('text')).toBeLessThan(1200);
   });
+
+  test("Y57: never sends Ann's text with Bob's cookie, even if her error was hidden", async () => {
+    const office = await Office.start();
+    vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+    const ann = office.attach(office.cluster.open('n1', 'notes'), { usesCookies: true });
+    const [colleague] = await office.openAll('n2');
+    office.conditions.set('n1', 401);
+    colleague.type('a');
+    await office.untilStored('a');
+    await office.sim.run(100);
+
+    ann.provider.disconnect();
+    ann.type('b');
+    ann.act(() => ann.doc.destroy());
+    await office.sim.run(100);
+    office.conditions.clear();
+    await office.sim.run(60_000);
+    expect(office.stored()).toBe('a');
+  });
+
+  test.each([
+    [401, true, 100],
+    [403, true, 100],
+    [413, false, 100],
+    [403, false, 30_200],
+    [404, true, 30_200],
+  ])(
+    'Y57: gives up at %i (cookies: %s) within %i ms, logs that, and can still flush()',
+    async (status, usesCookies, ms) => {
+      const office = await Office.start({ nodes: 1 });
+      const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+      const editor = office.attach(office.cluster.open('n1', 'notes'), { usesCookies });
+      await office.sim.run(3000);
+      office.condition = status;
+      editor.type('text');
+      await office.sim.runUntil(() => editor.saving.status === 'error');
+      editor.act(() => editor.doc.destroy());
+      await office.sim.run(ms);
+      expect([timerCount('n1'), warn.mock.calls.length]).toEqual([0, 1]);
+
+      office.condition = 'ok';
+      expect(await office.outcomeOf(editor.saving.flush())).toBe('resolved');
+      expect(office.stored()).toBe('text');
+    },
+  );
 
   test.each(['provider', 'node'])('Y57: is not implied by the end of its %s', async (what) => {
     const office = await Office.start();
@@ -159,21 +254,23 @@ describe('closing a document', () => {
     expect(await office.untilStored('text')).toBeLessThan(1100);
   });
 
-  test('Y58: only the latest 100 closed documents wait for an endpoint that stays down', async () => {
+  test('Y58: no closed document is given up in an outage, and more of them retry no faster', async () => {
     const office = await Office.start({ nodes: 1 });
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
     office.condition = 'offline';
-    for (let index = 0; index < 102; index += 1) {
+    for (let index = 0; index < 200; index += 1) {
       const editor = office.open('n1', `document ${index}`);
       editor.type('text');
       editor.act(() => editor.doc.destroy());
     }
-    expect(warn.mock.calls.join().match(/document \d+/g)).toEqual(['document 0', 'document 1']);
+    await office.sim.run(30_000);
+    office.requests.length = 0;
+    await office.sim.run(32_000);
+    expect(office.requests.length).toBeLessThanOrEqual(400);
 
-    await office.sim.run(1000);
     office.condition = 'ok';
-    await office.sim.run(10_000);
-    expect([office.documents.size, timerCount('n1')]).toEqual([100, 0]);
+    await office.sim.run(17_000);
+    expect([office.documents.size, timerCount('n1'), warn.mock.calls]).toEqual([200, 0, []]);
   });
 
   test('Y58: tracking an hour of unsaved typing takes a bounded number of batches', async () => {
@@ -234,7 +331,7 @@ describe('in a page', () => {
     editor.act(() => editor.doc.destroy());
     await office.sim.run(20_000);
     expect(page.wouldWarn()).toBe(true);
-    office.condition = 403;
+    office.condition = 413;
     await office.sim.run(20_000);
     expect(page.wouldWarn()).toBe(false);
   });
@@ -265,6 +362,23 @@ describe('in a page', () => {
     page.window.dispatchEvent(new Event('pagehide'));
     expect(office.requests.map(({ init }) => init.keepalive)).toEqual([true, true]);
     expect(await office.untilStored('ab')).toBeLessThan(100);
+  });
+
+  test('Y59: leaves the quota for keepalive requests to the save at closing', async () => {
+    const office = await Office.start({ nodes: 1 });
+    const page = stubPage();
+    const [editor] = await office.openAll('n1');
+    page.hide();
+    office.condition = () => new Response('Try later', { status: 503 });
+    office.requests.length = 0;
+    editor.type('a');
+    await office.until(editor, 'save-failed');
+    const { cause } = editor.saving.error as Error;
+    expect(await (cause as Response).text()).toBe('Try later');
+
+    await office.sim.run(7000);
+    page.window.dispatchEvent(new Event('pagehide'));
+    expect(office.requests.map(({ init }) => init.keepalive)).toEqual([true, false, false, true]);
   });
 
   test('Y53: retries as soon as the browser is online again', async () => {

@@ -61,10 +61,13 @@ export class Office {
     return this.attach(this.cluster.open(id, room, doc));
   }
 
-  attach(tab: Tab): Editor {
+  /** @param usesCookies - Whether the page uses the global `fetch()` instead of passing its own. */
+  attach(tab: Tab, { usesCookies = false } = {}): Editor {
     const { id, doc, provider } = tab;
     const fetch = (room: string, init: RequestInit) => this.#answer(id, room, init);
-    const saving = runAs(id, () => autosave(provider, { url: provider.room, fetch }));
+    if (usesCookies) vi.stubGlobal('fetch', fetch);
+    const options = { url: provider.room, ...(!usesCookies && { fetch }) };
+    const saving = runAs(id, () => autosave(provider, options));
     const statuses: string[] = [];
     saving.on('status', ({ status, error }) => statuses.push(error?.code ?? status));
 

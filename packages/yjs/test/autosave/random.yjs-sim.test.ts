@@ -4,6 +4,7 @@ import { seeds } from '../../../../test-support/fault-schedules/schedule-count.t
 import { type Condition, type Editor, Office } from './office.ts';
 
 const ROOMS = ['one', 'two'];
+const AFTER_DESTROY = '!';
 const CONDITIONS: Condition[] = ['ok', 'ok', 'ok', 'offline', 'hang', 'lose-reply', 503];
 
 /** One opening of a document. Each edit is a character that no other edit uses. */
@@ -84,7 +85,7 @@ class Story {
     const open = this.#openOn(id).find(({ editor }) => editor.provider.room === room);
     if (open) {
       open.state = 'closed';
-      open.editor.act(() => open.editor.doc.destroy());
+      this.#close(open.editor);
       return;
     }
 
@@ -92,6 +93,19 @@ class Story {
     const visit: Visit = { editor, typed: [], deleted: [], state: 'open' };
     editor.saving.on('status', () => this.#check(visit));
     this.visits.push(visit);
+  }
+
+  /** An application may go on to empty its editor, and to show something else in it. */
+  #close({ act, doc, provider, saving, text }: Editor): void {
+    act(() => {
+      if (Math.random() < 0.5) {
+        saving.destroy();
+        provider.destroy();
+        text.delete(0, text.length);
+        text.insert(0, AFTER_DESTROY);
+      }
+      doc.destroy();
+    });
   }
 
   #type({ editor, typed }: Visit): void {
@@ -140,6 +154,13 @@ test.each(seeds(24))(
     const open = survivors.filter(({ state }) => state === 'open');
     expect(story.lies).toEqual([]);
     expect(survivors.flatMap((visit) => story.missing(visit))).toEqual([]);
+
+    // The server has deleted nothing but what somebody deleted in an open document.
+    const stored = ROOMS.map((room) => office.stored(room)).join('');
+    const deleted = story.visits.flatMap((visit) => visit.deleted);
+    const kept = survivors.flatMap(({ typed }) => typed).filter((each) => !deleted.includes(each));
+    expect(kept.filter((character) => !stored.includes(character))).toEqual([]);
+    expect(stored).not.toContain(AFTER_DESTROY);
     expect(open.filter(({ editor }) => editor.saving.status !== 'saved')).toEqual([]);
   },
 );

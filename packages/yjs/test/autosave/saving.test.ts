@@ -96,7 +96,14 @@ describe('who saves', () => {
     expect(office.requests.filter(({ id }) => id === 'n2')).toEqual([]);
   });
 
-  const slow = (durationMs: number) => ({ last: { endedAt: 0, durationMs }, unsavedSince: 0 });
+  const slow = (durationMs: number) => ({
+    last: { endedAt: 0, durationMs, retryAfterMs: 0 },
+    unsavedSince: 0,
+  });
+  const asked = (retryAfterMs: number) => ({
+    last: { ...slow(0).last, retryAfterMs },
+    failureCount: 1,
+  });
 
   test.each([
     ['loads immediately', { last: undefined, isInCharge: false }, -Infinity],
@@ -110,8 +117,12 @@ describe('who saves', () => {
     ['leaves polling to the leader', { receiptAt: 300, isInCharge: false }, 12_800],
     ['backs off', { failureCount: 1, unsavedSince: 0 }, 2000],
     ['backs off up to a limit', { failureCount: 2000 }, 8000],
+    ['waits as long as the server asks', asked(60_000), 60_000],
+    ['backs off although the server asks for less', asked(-5000), 2000],
+    ['waits for the server up to a limit', asked(Infinity), 300_000],
+    ['slows down with many closed documents', { failureCount: 9, closedCount: 300 }, 24_000],
   ])('Y52: a page %s', (_, facts, expected) => {
-    const idle = { isInCharge: true, jitter: 0.5, failureCount: 0, receiptAt: 0 };
+    const idle = { isInCharge: true, jitter: 0.5, failureCount: 0, closedCount: 0, receiptAt: 0 };
     expect(nextRequestAt({ ...idle, ...slow(0), unsavedSince: undefined, ...facts })).toBe(
       expected,
     );
@@ -286,6 +297,79 @@ describe('failures', () => {
     await office.sim.run(ms + 1100);
     expect(editor.statuses.slice(-2)).toEqual(['timeout', 'saved']);
     expect(office.requests).toHaveLength(1);
+  });
+
+  test.each([
+    [{ 'retry-after': '40' }, 40_000],
+    [
+      { 'retry-after': 'Fri, 01 Jan 2010 00:00:40 GMT', date: 'Fri, 01 Jan 2010 00:00:00 GMT' },
+      40_000,
+    ],
+    [{ 'retry-after': 'soon' }, 2000],
+  ])('Y52: after a 503 with %j, the next request follows in %i ms', async (headers, ms) => {
+    const office = await Office.start({ nodes: 1 });
+    const [editor] = await office.openAll('n1');
+    office.condition = () => new Response(null, { status: 503, headers });
+    editor.type('a');
+    await office.until(editor, 'save-failed');
+
+    office.condition = 'ok';
+    editor.type('b');
+    expect(await office.untilStored('ab')).toBeCloseTo(ms, -2);
+  });
+
+  test('Y53: an attempt that was replaced does not report its late failure', async () => {
+    const office = await Office.start({ nodes: 1 });
+    const [editor] = await office.openAll('n1');
+    office.condition = 'hang';
+    editor.type('a');
+    await office.until(editor, 'timeout');
+    office.condition = 'ok';
+    await office.outcomeOf(editor.saving.flush());
+
+    editor.statuses.length = 0;
+    await typeFor(office, [editor], 30_000);
+    expect(editor.statuses).not.toContain('timeout');
+  });
+
+  test("Y53: a receipt that lacks this page's edit does not hide its error", async () => {
+    const office = await Office.start();
+    const [leader, author] = await office.openAll('n1', 'n2');
+    office.conditions.set('n2', 401);
+    office.cluster.intercept('n2', () => 'sent');
+    author.statuses.length = 0;
+
+    author.type('!');
+    await typeFor(office, [leader], 10_000);
+    expect(author.statuses).toEqual(['saving', 'access-denied']);
+  });
+
+  test('Y50: a receipt for text that the page lacks does not make it loaded', async () => {
+    const office = await Office.start();
+    office.conditions.set('n2', 'hang');
+    const [leader, author] = [office.open('n1'), office.open('n2')];
+    office.conditions.set('n1', 'hang');
+    await office.sim.run(3000);
+
+    const receipt = Y.snapshot(documentWith('Title'));
+    leader.act(() => leader.provider.session.sendReceipt(receipt));
+    await office.sim.run(100);
+    expect([author.text.toString(), author.saving.status]).toEqual(['', 'loading']);
+  });
+
+  test('Y54: what the server has lost stays unsaved until it is stored again', async () => {
+    const office = await Office.start({ nodes: 1 });
+    const [editor] = await office.openAll('n1');
+    editor.type('ab');
+    await office.until(editor, 'saved');
+
+    // The next poll shows the loss, and the request that would repair it fails.
+    office.documents.clear();
+    const count = office.requests.length;
+    await office.sim.runUntil(() => office.requests.length === count + 2);
+    office.condition = 503;
+    await office.sim.run(1000);
+    expect([office.stored(), editor.saving.status]).toEqual(['', 'error']);
   });
 
   test('Y53: an error is logged once if nobody listens', async () => {

@@ -78,11 +78,20 @@ const ROLES: Record<string, Record<string, 'editor' | 'viewer'>> = {
 };
 
 async function start(serveApp = app) {
-  const server = { token: 'first', documents: new Map<string, Uint8Array>() };
+  const server = {
+    token: 'first',
+    documents: new Map<string, Uint8Array>(),
+    isDown: false,
+    failureCount: 0,
+  };
   const site = await Site.listen(async (request, response) => {
     const [, id] = /^\/documents\/(\w+)$/.exec(request.url ?? '') ?? [];
     if (!id) return serveApp(request, response);
     const body = await buffer(request).catch(() => new Uint8Array());
+    if (server.isDown) {
+      server.failureCount += 1;
+      return void response.writeHead(503, { 'cache-control': 'no-store' }).end('Try later');
+    }
     const token = String(request.headers.authorization).replace('Bearer ', '');
     if (token !== server.token && !ROLES[token]) return void response.writeHead(401).end();
 
@@ -152,7 +161,7 @@ test('Y57: a document that is left while offline is saved later, and then freed'
   await expect.poll(countDocuments, EVENTUALLY).toBe(1);
 });
 
-test('Y53, Y57: an expired token is an error, and a refused document is saved at its next visit', async () => {
+test('Y53, Y57: an expired token is an error, and a refused document is saved later', async () => {
   const { server, stored, open } = await start();
   const tab = await open('/one');
   await statusOf(tab).toBe('saved');
@@ -166,12 +175,43 @@ test('Y53, Y57: an expired token is an error, and a refused document is saved at
 
   server.token = 'third';
   await click(tab, 'Type');
-  const refusal = tab.waitForEvent('console', (line) => line.text().includes('document "one"'));
+  await statusOf(tab).toBe('access-denied');
+  const refusal = tab.waitForResponse('**/documents/one');
   await click(tab, 'two');
   await refusal;
   await tab.evaluate("token = 'third'");
-  await click(tab, 'one');
   await stored('one').toBe('xx');
+
+  // A page that has gone cannot retry, so the next visit saves its local copy.
+  await click(tab, 'one');
+  await textOf(tab).toBe('xx');
+  server.token = 'first';
+  await click(tab, 'Type');
+  await statusOf(tab).toBe('access-denied');
+  await tab.close();
+  await open('/one');
+  await stored('one').toBe('xxx');
+});
+
+test("Y59: a hidden page keeps saving through 503s, and leaves room for the app's beacon", async () => {
+  const { server, stored, open } = await start();
+  const tab = await open('/one');
+  await statusOf(tab).toBe('saved');
+  server.isDown = true;
+  await tab.evaluate("documents.at(-1).deref().getText('text').insert(0, 'x'.repeat(15_000))");
+
+  // Five requests of this size exceed Chromium's quota, unless their replies have been read.
+  await tab.evaluate("Object.defineProperty(document, 'hidden', { value: true }); null");
+  for (let count = 0; count < 6; count += 1) {
+    const before = server.failureCount;
+    await tab.evaluate("document.dispatchEvent(new Event('visibilitychange'))");
+    await expect.poll(() => server.failureCount, EVENTUALLY).toBeGreaterThan(before);
+  }
+  const sendBeacon = () => tab.evaluate("navigator.sendBeacon('/beacon', 'x'.repeat(50_000))");
+  await expect.poll(sendBeacon, EVENTUALLY).toBe(true);
+
+  server.isDown = false;
+  await stored('one').toHaveLength(15_000);
 });
 
 const textOf = (tab: Page) => expect.poll(() => tab.evaluate('globalThis.read?.()'), EVENTUALLY);
