@@ -111,3 +111,26 @@ test('Y31, Y39, M5: closing the leader’s browser moves the socket and loses no
   await far.expectSettled('012345');
   expect(await statuses()).toEqual([]);
 });
+
+test('both editors agree with the document after a client has inserted CRLF', async ({
+  tabs,
+  demo,
+}) => {
+  const tab = await EditorTab.open(tabs, `http://localhost:${demo.port}`);
+  await tab.expectSettled('');
+  const texts = () =>
+    tab.page.evaluate(() =>
+      doyenText.editors.flatMap(({ view, provider }) => [
+        view.state.doc.toString(),
+        provider.doc.getText('text').toString(),
+      ]),
+    );
+  const [sample] = await texts();
+
+  await tab.page.evaluate(() =>
+    doyenText.editors[0]?.provider.doc.getText('text').insert(0, 'a\r\nb\r\n'),
+  );
+  await tab.area('Leo').press('ControlOrMeta+End');
+  await tab.type('Leo', '1');
+  await expect.poll(texts).toEqual(Array(4).fill(`a\r\nb\r\n${sample}1`));
+});

@@ -1,4 +1,5 @@
 import { defaultKeymap } from '@codemirror/commands';
+import { EditorState } from '@codemirror/state';
 import { EditorView, keymap } from '@codemirror/view';
 import { combine, join } from '@doyen/core';
 import { broadcastChannel } from '@doyen/core/transport';
@@ -29,6 +30,9 @@ new EditorView({
   doc: text.toString(),
   extensions: [
     yCollab(text, provider.awareness),
+    // By default, CodeMirror counts \r\n as one character. Yjs counts two, so edits would shift.
+    EditorState.lineSeparator.of('\n'),
+    EditorView.clipboardInputFilter.of((pasted) => pasted.replace(/\r\n?/g, '\n')),
     keymap.of([...yUndoManagerKeymap, ...defaultKeymap]),
     EditorView.lineWrapping,
     EditorView.contentAttributes.of({ 'aria-label': 'Document' }),

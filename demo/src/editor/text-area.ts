@@ -1,4 +1,5 @@
 import { defaultKeymap } from '@codemirror/commands';
+import { EditorState } from '@codemirror/state';
 import { EditorView, keymap, placeholder } from '@codemirror/view';
 import { yCollab, yUndoManagerKeymap } from 'y-codemirror.next';
 import type { WebsocketProvider } from 'y-websocket';
@@ -18,6 +19,9 @@ export function mountTextArea({ doc, awareness }: WebsocketProvider, cursor: num
     selection: { anchor: cursor },
     extensions: [
       yCollab(text, awareness),
+      // By default, CodeMirror counts \r\n as one character. Yjs counts two, so edits would shift.
+      EditorState.lineSeparator.of('\n'),
+      EditorView.clipboardInputFilter.of((pasted) => pasted.replace(/\r\n?/g, '\n')),
       // Tab is left unbound so that keyboard users can leave the editor.
       keymap.of([...yUndoManagerKeymap, ...defaultKeymap]),
       EditorView.lineWrapping,

@@ -42,6 +42,14 @@ export class Person {
     await this.page.keyboard.type(text);
   }
 
+  async paste(text: string): Promise<void> {
+    await this.page.locator('.cm-content').evaluate((content, pasted) => {
+      const clipboardData = new DataTransfer();
+      clipboardData.setData('text/plain', pasted);
+      content.dispatchEvent(new ClipboardEvent('paste', { clipboardData, cancelable: true }));
+    }, text);
+  }
+
   async press(key: string): Promise<void> {
     await this.page.locator('.cm-content').press(key);
   }

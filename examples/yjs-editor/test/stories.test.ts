@@ -65,18 +65,46 @@ test('no URL that a page requests opens the document', async () => {
   expect((await fetch(request.url(), { method: 'POST', headers, body })).status).toBe(401);
 });
 
-test('a link opens the file that is named after a hash of its secret', async () => {
+/** Puts a document on the server's disk, and returns its link. */
+function storeDocument(text: string): string {
   const secret = createSecret();
   const doc = new Y.Doc();
-  doc.getText('text').insert(0, 'Stored earlier');
+  doc.getText('text').insert(0, text);
   mkdirSync(server.documents);
   const name = createHash('sha256').update(`pad/${secret}`).digest('hex');
   writeFileSync(path.join(server.documents, name), Y.encodeStateAsUpdate(doc));
+  return `${server.origin}/#room=${secret}`;
+}
 
-  const ada = await Person.open(browser, `${server.origin}/#room=${secret}`, 'Ada');
+test('a link opens the file that is named after a hash of its secret', async () => {
+  const ada = await Person.open(browser, storeDocument('Stored earlier'), 'Ada');
   await ada.sees({ ...SAVED, text: 'Stored earlier' });
   await ada.type('!');
   await untilStored('Stored earlier!');
+});
+
+test('editors and file agree on a text with CRLF and CR, and a paste adds neither', async () => {
+  const text = 'Agenda\r\nBudget\rPlan\r\nHiring';
+  const ada = await Person.open(browser, storeDocument(text), 'Ada');
+  const bob = await Person.open(browser, ada.link, 'Bob');
+  async function untilAllHave(expected: string): Promise<void> {
+    await untilStored(expected);
+    for (const person of [ada, bob]) await person.sees({ ...SAVED, text: expected });
+  }
+  for (const person of [ada, bob]) await person.sees(SAVED);
+
+  await ada.type('!');
+  await untilAllHave(`${text}!`);
+  await bob.type('?');
+  await untilAllHave(`${text}!?`);
+
+  await bob.paste('\r\nOne\rTwo');
+  await untilAllHave(`${text}!?\nOne\nTwo`);
+
+  await ada.press('ControlOrMeta+Home');
+  await ada.press('End');
+  await ada.page.keyboard.type('s:');
+  await untilAllHave(`${text.replace('Agenda', 'Agendas:')}!?\nOne\nTwo`);
 });
 
 /** The changelog's route for pages that still put the id in the URL. */
