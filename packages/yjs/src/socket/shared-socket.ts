@@ -7,10 +7,10 @@ import {
   type Rules,
   shortHash,
 } from '@doyen/core/internal';
-import type { UnshareReason } from './attachment.ts';
 import type { Target } from './connection.ts';
 import type { Group } from './group.ts';
 import { groupAmongTabs, groupOnNode, groupsOn } from './groups.ts';
+import type { UnshareReason } from './messages.ts';
 import { HOCUSPOCUS } from './protocols/hocuspocus.ts';
 import type { Protocol } from './protocols/protocol.ts';
 import { Y_WEBSOCKET } from './protocols/y-websocket.ts';

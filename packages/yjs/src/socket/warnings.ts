@@ -1,4 +1,4 @@
-import type { UnshareReason } from './attachment.ts';
+import type { UnshareReason } from './messages.ts';
 
 /**
  * Says why a socket uses a plain WebSocket. The text never has its URL, which may contain a token.

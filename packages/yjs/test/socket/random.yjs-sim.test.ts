@@ -1,7 +1,8 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { seeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { Dice } from '../../../../test-support/fuzz/dice.ts';
-import { Attachment, type UnshareReason } from '../../src/socket/attachment.ts';
+import { Attachment } from '../../src/socket/attachment.ts';
+import type { UnshareReason } from '../../src/socket/messages.ts';
 import { currentTab } from '../virtual-platform.ts';
 import {
   cursorsOf,
