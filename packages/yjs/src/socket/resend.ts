@@ -10,7 +10,8 @@ import { isAnswer, readHead } from './protocols/protocol.ts';
  */
 export function resend(target: Target, login: Frame | undefined, frames: Frame[]): Promise<void> {
   const { protocol, url, subprotocols, user } = target;
-  if (user && user !== latestUser) throw new Error('another user has logged in');
+  const isOutdated = (): boolean => Boolean(user) && user !== latestUser;
+  if (isOutdated()) throw new Error(OUTDATED);
 
   const socket = new WebSocket(url, [...subprotocols]);
   socket.binaryType = 'arraybuffer';
@@ -19,6 +20,13 @@ export function resend(target: Target, login: Frame | undefined, frames: Frame[]
 
   return new Promise((resolve, reject) => {
     socket.onopen = () => {
+      // The browser may have read the cookie at any time since the first check.
+      if (isOutdated()) {
+        reject(new Error(OUTDATED));
+        socket.close();
+        return;
+      }
+
       if (login) send(login);
       frames.forEach(send);
     };
@@ -44,4 +52,5 @@ export function setLatestUser(user: string): void {
 
 let latestUser: string | undefined;
 
+const OUTDATED = 'another user has logged in';
 const RESEND_MS = 10_000;

@@ -55,27 +55,39 @@ export function describeLastEdits(start: () => Promise<Office>, isShared: boolea
     }
   });
 
-  it("Y44a: Ann's last edits are not sent with Bob's cookie", async () => {
-    const { office, first, second, saved } = await openTwo();
-    const cookies: string[] = [];
-    office.server.judge = ({ cookie, token }) => {
-      if (token !== 'outsider') cookies.push(cookie);
-      return 'write';
-    };
-    await first.tab.stop();
+  it.each(['just', 'long'])(
+    "Y44a: Ann's last edits are not sent with Bob's cookie, if the first tab has %s been silent",
+    async (silence) => {
+      const office = await start();
+      const first = await office.open('first');
+      const ann = await office.open('ann', { tab: await office.newPatientTab() });
+      await office.untilSockets(isShared ? 1 : 2);
+      const text = (await office.server.document(ann.entry.room)).getText('text');
+      const count = office.server.connectionCount;
+      await first.tab.stop();
+      if (silence === 'long') {
+        await ann.tryToWrite('a');
+        await expect.poll(() => ann.run(wouldPrompt), EVENTUALLY).toBe(isShared);
+      }
 
-    await second.run((room) => {
-      app.at(room).write('a');
-      app.at(room).destroy();
-      Reflect.set(document, 'cookie', 'login=bob');
-      app.sharedSocket('y-websocket', { user: 'bob' });
-    });
-    const outcome = () => second.run(() => app.warnings.join());
-    if (isShared) await expect.poll(outcome, EVENTUALLY).toContain('another user has logged in');
-    await sleep(1000);
-    expect([cookies, saved()]).toEqual([[], isShared ? '' : 'a']);
-    first.tab.resume();
-  });
+      await ann.run((room) => {
+        app.at(room).write('b');
+        app.at(room).destroy();
+        Reflect.set(document, 'cookie', 'login=bob');
+        app.sharedSocket('y-websocket', { user: 'bob' });
+      });
+      await sleep(1000);
+      const all = silence === 'long' ? 'ab' : 'b';
+      expect(text.toString()).toBe(isShared ? '' : all);
+      if (silence === 'just') expect(office.server.connectionCount).toBe(count);
+      const outcome = () => ann.run(() => app.warnings.join());
+      if (isShared) await expect.poll(outcome, EVENTUALLY).toContain('another user has logged in');
+
+      // The first tab still has Ann's connection, and passes her edits on when it wakes.
+      first.tab.resume();
+      await expect.poll(() => text.toString(), EVENTUALLY).toBe(all);
+    },
+  );
 
   it('Y44a: edits that the server has refused are not sent with the next login', async () => {
     const { office, second } = await openTwo();
