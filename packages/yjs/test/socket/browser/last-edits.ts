@@ -1,12 +1,17 @@
 // A user types and leaves while the leader cannot pass the edits on. A plain socket is the control.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
+import type { ServerKind } from '../servers.ts';
 import type { app as pageApp } from './app.ts';
-import { EVENTUALLY, type Office, type Writer } from './office.ts';
+import { EVENTUALLY, type Office } from './office.ts';
 
 declare const app: typeof pageApp;
 
-export function describeLastEdits(start: () => Promise<Office>, isShared: boolean): void {
+export function describeLastEdits(
+  start: () => Promise<Office>,
+  isShared: boolean,
+  kind: ServerKind,
+): void {
   async function openTwo() {
     const office = await start();
     const [first, second] = [await office.open('first'), await office.open('second')];
@@ -15,28 +20,41 @@ export function describeLastEdits(start: () => Promise<Office>, isShared: boolea
     return { office, first, second, saved: () => text.toString() };
   }
 
-  it.each(['hangs', 'closes', 'is replacing its connection'] as const)(
+  it.each(['hangs', 'closes'] as const)(
     'Y44: the last edits of a closed document arrive, although the first tab %s',
     async (fault) => {
       const { office, first, second, saved } = await openTwo();
-      // The next connection never gets as far as a handshake, so the exit falls inside the move.
-      let isHeld = false;
-      office.server.intercept = () => {
-        const isFirst = !isHeld && isShared && fault !== 'hangs';
-        isHeld = true;
-        return !isFirst;
-      };
-
-      if (fault === 'hangs') await first.tab.stop();
-      else if (fault === 'closes') await first.tab.close();
-      else await reopenIn(first);
-      if (isShared && fault !== 'hangs') await expect.poll(() => isHeld, EVENTUALLY).toBe(true);
+      if (fault === 'hangs') {
+        await first.tab.stop();
+      } else {
+        // The next connection never gets as far as a handshake, so the exit falls inside the move.
+        const next = office.server.connectionCount + 1;
+        office.server.intercept = () => office.server.connectionCount !== next;
+        await first.tab.close();
+        if (isShared) await expect.poll(() => office.server.connectionCount, EVENTUALLY).toBe(next);
+      }
 
       await second.run(typeAndLeave);
       await expect.poll(saved, EVENTUALLY).toBe('ab');
       if (fault === 'hangs') first.tab.resume();
     },
   );
+
+  // Only Hocuspocus logs in again when its socket moves.
+  if (kind !== 'y-websocket') {
+    it('Y44: the last edits of a closed document arrive, although another tab reopens one', async () => {
+      const { office, first, second, saved } = await openTwo();
+      // The next token never arrives, so the exit falls inside the move.
+      await second.run((room) => app.at(room).setToken(new Promise(() => undefined) as never));
+      const options = { tab: first.tab, room: 'reopened', sessionAwareness: false };
+      await (await office.open('first', options)).run((room) => app.at(room).destroy());
+      await office.open('first', options);
+      await office.untilSockets(isShared ? 1 : 2);
+
+      await second.run(typeAndLeave);
+      await expect.poll(saved, EVENTUALLY).toBe('ab');
+    });
+  }
 
   it('Y44: twelve ordinary exits open no connection', async () => {
     const { office, second } = await openTwo();
@@ -118,21 +136,6 @@ export function describeLastEdits(start: () => Promise<Office>, isShared: boolea
     await expect.poll(() => author.run(wouldPrompt), EVENTUALLY).toBe(false);
     await (await office.colleague(author)).until({ letters: 'a' });
   });
-}
-
-/** Opens a document, closes it and opens it again, which takes a new connection. */
-function reopenIn({ tab, entry }: Writer): Promise<void> {
-  const room = entry.kind === 'y-websocket' ? entry.room : 'reopened';
-  return tab.evaluate(
-    async (given) => {
-      await app.open(given);
-      // Hocuspocus logs in asynchronously.
-      await new Promise((resolve) => setTimeout(resolve));
-      app.at(given.room).destroy();
-      await app.open(given);
-    },
-    { ...entry, room, sessionAwareness: false },
-  );
 }
 
 /** Runs in the page. */
