@@ -50,13 +50,13 @@ describe('server options', () => {
       'an origin with its default port',
       { origins: ['https://app.example:443'] },
       TypeError,
-      'browsers send "https://app.example:443" as "https://app.example". Drop the default port.',
+      'origins[0] must be "https://app.example", as browsers send it, got "https://app.example:443". Drop the default port.',
     ],
     [
       'an origin in capitals',
       { origins: ['https://App.example:8443'] },
       TypeError,
-      'browsers send "https://App.example:8443" as "https://app.example:8443". Write that.',
+      'origins[0] must be "https://app.example:8443", as browsers send it, got "https://App.example:8443".',
     ],
     [
       'backplane',

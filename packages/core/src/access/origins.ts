@@ -28,20 +28,20 @@ export function checkOrigins(origins: Origins | undefined, operation: string): v
 
   checkNoWildcard(origins, operation);
   for (const [index, origin] of origins.entries()) {
-    checkSpelling(origin, operation);
+    checkSpelling(`origins[${index}]`, origin, operation);
     checkValue(`origins[${index}]`, origin, ORIGIN, operation);
   }
 }
 
 /** @throws TypeError for an origin that browsers spell differently, so that it would match none. */
-function checkSpelling(origin: unknown, operation: string): void {
+function checkSpelling(name: string, origin: unknown, operation: string): void {
   const url = typeof origin === 'string' && /^\w+:\/\/[^/?#@]+$/.test(origin) && parseUrl(origin);
   if (!url || ORIGIN.isMet?.(origin)) return;
 
   const spelled = formatValue(`${url.protocol}//${url.host}`);
-  const advice = url.port === '' && /:\d+$/.test(origin) ? 'Drop the default port' : 'Write that';
+  const advice = url.port === '' && /:\d+$/.test(origin) ? ' Drop the default port.' : '';
   throw new TypeError(
-    `${operation}: browsers send ${formatValue(origin)} as ${spelled}. ${advice}.`,
+    `${operation}: ${name} must be ${spelled}, as browsers send it, got ${formatValue(origin)}.${advice}`,
   );
 }
 
