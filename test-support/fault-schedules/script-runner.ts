@@ -89,11 +89,7 @@ export class ScriptRunner {
         if (values.get('fence') === 'on') startFencedWork(node, sim, this.#terms, this.#jobs);
       },
     });
-    this.#slowPhase = new SlowPhase(
-      this.sim,
-      this.#jobs,
-      voters.length > 0 ? { preVote, progress: this.#progress } : null,
-    );
+    this.#slowPhase = new SlowPhase(this.sim, this.#jobs, voters.length > 0 ? { preVote } : null);
   }
 
   async execute(line: string): Promise<void> {

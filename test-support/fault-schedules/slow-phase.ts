@@ -4,13 +4,11 @@ import {
 } from '../../packages/core/src/testing/simulator/simulate.ts';
 import { leaderOf, others } from '../simulated-cluster.ts';
 import { block, type JobLog, keepBlocking } from '../slow-members.ts';
-import type { Progress } from './progress.ts';
 import { perform } from './script.ts';
 
 /** The options of a cluster that uses `quorum()`. */
 interface Voting {
   readonly preVote: boolean;
-  readonly progress: Progress | undefined;
 }
 
 /**
@@ -127,13 +125,9 @@ export class SlowPhase {
     const jobs = this.#jobs;
     const runners = () => jobs.runners(sim).filter((id) => id !== leader);
     const hasResumed = () => runners().length > 0;
-    const canStaySteady = this.#canStaySteady(leader);
-    // Such blocks are beyond the guarantees' limits (J4), but a steady voter still gets elected.
-    if (!canStaySteady && !this.#canSteadyVoterWin(leader)) return;
-
     const withinMs = this.#resumeMs(leader);
     await sim.runUntil(hasResumed, { withinMs });
-    if (!canStaySteady) return;
+    if (!this.#canStaySteady(leader)) return;
 
     // The job can still move to a slow member that outranks its holder, or restart when a slow
     // quorum removes a voter. Each member that blocks can also win it, and lose it again. Those
@@ -165,16 +159,6 @@ export class SlowPhase {
     const isPrompt = (id: string) => (this.#blocksMs.get(id) ?? 0) <= MAX_VOTER_BLOCK_MS;
     const prompt = this.#electors(leader).filter(isPrompt);
     return !this.#voting || prompt.length >= this.#neededCount(leader);
-  }
-
-  /** Whether a voter that does not block has evidence as recent as that of a majority (Q3a). */
-  #canSteadyVoterWin(leader: string): boolean {
-    const electors = this.#electors(leader);
-    const positionOf = (id: string) => this.#voting?.progress?.positionOf(id) ?? 0;
-    const canWin = (candidate: string) =>
-      electors.filter((id) => positionOf(id) <= positionOf(candidate)).length >=
-      this.#neededCount(leader);
-    return electors.some((id) => !this.#blocksMs.has(id) && canWin(id));
   }
 
   #electors(leader: string): string[] {
