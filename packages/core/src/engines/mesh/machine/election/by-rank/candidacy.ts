@@ -73,19 +73,20 @@ export class Candidacy {
     if (ineligibility.has('busy')) markIneligible(view, ineligibility, 'busy', STEADY_MS);
   }
 
+  /** Notes an offer of leadership that was queued during a stall, and may have expired. */
+  noteMissedOffer(): void {
+    this.#stalls.hasMissedOffer = true;
+  }
+
   /**
-   * Handles an offer of leadership. A leader that began to wait for this node during its stall has
-   * stopped the job, and nobody would run it until the transfer timed out. This node therefore
-   * returns to accept the offer, unless it is likely to stall again as the leader (E8e).
+   * Rejoins the queue if the leader repeats a missed offer. That leader has stopped the job, and
+   * nobody would run it until the transfer timed out (E8e).
    */
-  offered(): void {
+  rejoinForRepeatedOffer(): void {
     const { view, ineligibility } = this.#parts;
-    const stalls = this.#stalls;
-    if (isInGracePeriod(view)) {
-      stalls.hasMissedOffer = true;
-    } else if (stalls.hasMissedOffer && stalls.count <= STARTUP_STALLS) {
-      clearIneligible(view, ineligibility, 'busy');
-    }
+    const { hasMissedOffer, count } = this.#stalls;
+    const isLikelyToStallAgain = count > STARTUP_STALLS;
+    if (hasMissedOffer && !isLikelyToStallAgain) clearIneligible(view, ineligibility, 'busy');
   }
 
   poll(): void {
