@@ -66,7 +66,7 @@ it.each([
     await sim.runUntil(() => sim.node(first).leadership.isSelf);
     await sim.run(3000);
     sim.pause(first);
-    await sim.run(2500);
+    await sim.run(3300);
     expect(sim.node(first).leadership.isSelf).toBe(false);
     sim.resume(first);
     await sim.runUntil(() => sim.node('n2').leadership.isSelf, { withinMs: 1000 });

@@ -36,8 +36,9 @@ it.each([
     await sim.run(2000 + seed * 100);
     sim.net.cut(from, to, { oneWay });
     const elapsed = await sim.runUntil(() => isRelayed(sim, from, to) && isRelayed(sim, to, from));
-    // An interval, three timeouts, the two pauses between them, and the latency.
-    expect(elapsed).toBeLessThanOrEqual(1000 + 3 * 250 + 2 * 200 + 20);
+    // An interval, three timeouts, the two pauses between them, one wait for a later ping's reply
+    // (M23c), and the latency.
+    expect(elapsed).toBeLessThanOrEqual(1000 + 3 * 250 + 2 * 200 + 250 + 20);
   }
 });
 

@@ -168,7 +168,8 @@ it('M25b: a tab that falls silent just after it was hidden counts as suspended',
   at(0).report('hidden');
   await cluster.pass(1000);
   hang(at(0));
-  expect(await timeUntil(follows(at(1)))).toBeLessThan(2600);
+  // The lease (E8), and the batching of roster changes.
+  expect(await timeUntil(follows(at(1)))).toBeLessThanOrEqual(3250 + 100);
 });
 
 it('M25b: a lone follower waits for a listed tab that may only be paused', async () => {

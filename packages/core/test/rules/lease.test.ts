@@ -1,0 +1,92 @@
+// How long a leader may stall, in elections by rank.
+import { describe, expect, it } from 'vitest';
+import { eventsOf, settled } from '../../../../test-support/simulated-cluster.ts';
+import { block, JobLog, keepBlocking } from '../../../../test-support/slow-members.ts';
+
+/** Starts members with a job at 80 ms round trips. `seed` also varies the phase of their pings. */
+async function start(nodes: number, seed = 1, options = {}) {
+  const jobs = new JobLog();
+  const sim = await settled({ nodes, seed, latencyMs: [35, 45], started: jobs.employ, ...options });
+  await sim.run(3000 + 97 * seed);
+  jobs.forget();
+  return { sim, jobs };
+}
+
+const SEEDS = Array.from({ length: 12 }, (_, index) => index + 1);
+
+describe.each([2, 3])('a leader among %d', (nodes) => {
+  it.each([
+    { taskMs: 2500, starts: [] },
+    { taskMs: 3300, starts: ['n2'] },
+  ])('E8: after a task of $taskMs ms, starts $starts', async ({ taskMs, starts }) => {
+    for (const seed of SEEDS) {
+      const { sim, jobs } = await start(nodes, seed);
+      await block(sim, ['n1'], { blockMs: taskMs, breakMs: 5000 }, 1);
+      expect([seed, jobs.starts, jobs.overlaps]).toEqual([seed, starts, []]);
+    }
+  });
+
+  it('E8, M22: keeps its job through a task of 2.5 s right after it was hidden', async () => {
+    for (const seed of SEEDS) {
+      const { sim, jobs } = await start(nodes, seed);
+      sim.hide('n1');
+      await sim.run(2000);
+      sim.pause('n1');
+      await sim.run(2100);
+      sim.hint('n1', 'silent');
+      await sim.run(400);
+      sim.resume('n1');
+      await sim.run(5000);
+      expect([seed, jobs.starts]).toEqual([seed, []]);
+    }
+  });
+
+  it('E8: steps down in time if an outage follows its stall', async () => {
+    for (const seed of SEEDS) {
+      const { sim, jobs } = await start(nodes, seed);
+      sim.pause('n1');
+      await sim.run(2500);
+      sim.net.partition([['n1'], sim.running.slice(1)]);
+      sim.resume('n1');
+      await sim.run(800);
+      expect([seed, jobs.runners(sim)]).toEqual([seed, []]);
+    }
+  });
+
+  it('E8f: steps down if it blocks for longer than it runs', async () => {
+    const { sim, jobs } = await start(nodes);
+    keepBlocking(sim, ['n1'], { blockMs: 2500, breakMs: 200 });
+    await sim.run(6000);
+    expect(jobs.starts).toEqual(['n2']);
+    await sim.run(60_000);
+    expect([jobs.starts, jobs.overlaps]).toEqual([['n2'], []]);
+  });
+
+  it('E8f: keeps its job if it is hidden, and stalls for 2 s in every 7', async () => {
+    const { sim, jobs } = await start(nodes);
+    sim.hide('n1');
+    await block(sim, ['n1'], { blockMs: 2000, breakMs: 5000 }, 20);
+    expect(jobs.starts).toEqual([]);
+  });
+
+  it.each([1500, 2000])('M9: notices its stalls with a heartbeat of %d ms', async (ms) => {
+    for (const seed of SEEDS) {
+      const { sim } = await start(nodes, seed, { detection: { heartbeatIntervalMs: ms } });
+      const startedAt = sim.now;
+      await block(sim, ['n1'], { blockMs: 2100, breakMs: 6000 }, 1);
+      const leader = sim.node('n1').leadership.current?.id as string;
+      await block(sim, [leader], { blockMs: 3300, breakMs: 10 }, 1);
+      expect(eventsOf(sim, leader, 'change', startedAt)).not.toEqual([]);
+      expect(sim.node(leader).leadership.isSelf).toBe(false);
+    }
+  });
+});
+
+it('E8: a leader without a possible successor keeps its term after any stall', async () => {
+  const { sim, jobs } = await start(2);
+  sim.node('n2').leadership.setCandidacy(false);
+  await sim.run(1000);
+  await block(sim, ['n1'], { blockMs: 5000, breakMs: 200 }, 3);
+  await sim.run(2000);
+  expect([jobs.starts, sim.node('n1').leadership.isSelf]).toEqual([[], true]);
+});
