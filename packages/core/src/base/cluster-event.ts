@@ -23,6 +23,8 @@ export type ClusterEvent = Readonly<
   | { type: 'termstall'; stalledMs: number }
   /** Another member's job status changed. */
   | { type: 'jobchange' }
+  /** `Engine.isBarred` changed. */
+  | { type: 'barchange' }
   /** The unreachable peers changed, or discovery completed for the first time. */
   | { type: 'reachchange' }
   /** `epoch` is the sender's term, or 0 for an unstamped message. */

@@ -17,7 +17,8 @@
  * - `work-failed`: `lead()` work threw, or one of its fences could not be opened. It runs again
  *   after a backoff. Check the `cause`.
  * - `work-blocked`: this member wants the job, but the leader cannot hand over to it, and does not
- *   run the job itself. Provide what the message names, or give the job a cluster of its own.
+ *   run the job itself. Provide what the message names, or give the job a cluster of its own. A new
+ *   member also emits it while it waits to hear whether another one runs the job.
  * - `work-stuck`: `lead()` work from an earlier term has not settled, so it cannot run in this one.
  *   Make it return when `term.signal` aborts.
  * - `leader-stalled`: this member lost leadership because its thread was blocked or suspended.
@@ -80,8 +81,9 @@
  * - `signaling-refused`: the signaling server refused this node, which retries unless it was
  *   removed. The message has the reason, such as its token, its origin or a limit.
  * - `access-denied`: the server has denied two tokens in a row, or the page's `user` or origin, so
- *   this node is offline. Ask the user to sign in, or correct the option that the message names.
- *   The node keeps retrying, and emits this for each denial.
+ *   this node is offline. If its login was denied, it also runs no `lead()` work. Ask the user to
+ *   sign in, or correct the option that the message names. The node keeps retrying, and emits this
+ *   for each denial.
  * - `peer-unreachable`: a peer is in the room, but no WebRTC link comes up. The message names the
  *   cause, such as a missing TURN server.
  * - `ice-servers-failed`: the source of STUN and TURN servers failed and is retried, TURN rejected

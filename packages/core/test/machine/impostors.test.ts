@@ -152,7 +152,7 @@ describe.each([
     network.link(first, second);
     network.run(30_000);
     expect([host.leader?.instance, host.epoch]).toEqual([first, epoch]);
-    expect([host.state, double.state, double.leader]).toEqual(['joined', 'failed', null]);
+    expect([host.state, double.state, double.leader]).toEqual(['isolated', 'failed', null]);
   });
 
   it('and is succeeded by it if it falls silent within 5 s', () => {
@@ -164,7 +164,7 @@ describe.each([
     network.run(4000);
     host.input(network.now, (it) => it.lifecycle('pagehide'));
     network.run(30_000);
-    expect([double.state, double.leader?.instance]).toEqual(['joined', second]);
+    expect([double.state, double.leader?.instance]).toEqual(['isolated', second]);
   });
 });
 

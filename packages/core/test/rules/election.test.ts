@@ -240,7 +240,7 @@ describe('preemption and loss', () => {
     sim.pause('n4');
     await sim.run(15_000);
     sim.resume('n4');
-    expect(await sim.runUntil(() => newcomer.state === 'joined')).toBeCloseTo(3000, -2);
+    expect(await sim.runUntil(() => newcomer.state !== 'joining')).toBeCloseTo(3000, -2);
   });
 
   it('E9: a lone node leads immediately when discovery finds no peers', async () => {
