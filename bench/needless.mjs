@@ -1,5 +1,5 @@
-// Needless failovers among three browsers: how often a fault that passes by itself starts another
-// job. The setup and the rivals with a heartbeat are those of failover.mjs.
+// Needless failovers among two and three browsers: how often a fault that passes by itself starts
+// another job. The setup and the rivals with a heartbeat are those of failover.mjs.
 //
 // Samples are independent. Each has new pages and one fault, at a random point between heartbeats.
 // Each contender has its own browsers, and loses its own packets.
@@ -9,7 +9,7 @@ import { WITH_HEARTBEAT } from './failover/contenders.mjs';
 import { withDevices } from './failover/devices.mjs';
 import { row, table } from './statistics.mjs';
 
-const SIZE = 3;
+const SIZES = [3, 2];
 const STALL_MS = 2500;
 /** A fault starts at a random time within this period, which is that of the heartbeats. */
 const PHASE_MS = 1000;
@@ -29,30 +29,31 @@ const FAULTS = [
     gapMs: STALL_MS + PHASE_MS,
   },
 ];
+const CASES = SIZES.flatMap((size) => FAULTS.map((fault) => ({ size, fault })));
 
 // Retransmissions back off, so a timeout can still expire seconds after the fault has ended.
-const FULL_PLAN = { faults: FAULTS, samples: 10, restMs: 3000, aftermathMs: 6000 };
+const FULL_PLAN = { cases: CASES, samples: 10, restMs: 3000, aftermathMs: 6000 };
 const SMALL_PLAN = { ...FULL_PLAN, samples: 3 };
-const SMOKE_PLAN = { faults: [FAULTS[1]], samples: 1, restMs: 0, aftermathMs: 0 };
+const SMOKE_PLAN = { cases: [CASES[1]], samples: 1, restMs: 0, aftermathMs: 0 };
 
 /** How often a short outage starts another job, beside Trystero with a heartbeat. */
 export async function run({ isSmoke, isSmall }) {
   if (!canCreateNamespaces) return console.log('Not measured: this part needs root on Linux.');
 
   const plan = isSmoke ? SMOKE_PLAN : isSmall ? SMALL_PLAN : FULL_PLAN;
-  const setup = { contenders: WITH_HEARTBEAT, count: SIZE };
+  const setup = { contenders: WITH_HEARTBEAT, count: Math.max(...SIZES) };
   await withDevices(setup, (openRoom) => printTable(openRoom, plan));
   process.exit();
 }
 
 async function printTable(openRoom, plan) {
   console.log('Samples in which another job started. In parentheses, two ran at once.\n');
-  table([`of ${plan.samples} samples`, ...WITH_HEARTBEAT.map(({ label }) => label)], []);
+  table(['members', `of ${plan.samples} samples`, ...WITH_HEARTBEAT.map(({ label }) => label)], []);
 
-  for (const fault of plan.faults) {
+  for (const { size, fault } of plan.cases) {
     const rounds = [];
     while (rounds.length < plan.samples) {
-      const rooms = await Promise.all(WITH_HEARTBEAT.map((each) => openRoom(each, SIZE)));
+      const rooms = await Promise.all(WITH_HEARTBEAT.map((each) => openRoom(each, size)));
       rounds.push(await sampleAll(rooms, { ...plan, fault, round: rounds.length }));
       await Promise.all(rooms.map((room) => room.close()));
     }
@@ -61,7 +62,7 @@ async function printTable(openRoom, plan) {
       const count = (outcome) => rounds.filter((round) => round[index][outcome]).length;
       return `${count('hasStarted')} (${count('hasOverlapped')})`;
     });
-    row([fault.title, ...cells]);
+    row([size, fault.title, ...cells]);
   }
 }
 
