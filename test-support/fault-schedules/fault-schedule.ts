@@ -222,6 +222,12 @@ class ScheduleBuilder {
   /** Targets the current leader, where faults do the most damage. */
   strike(): void {
     const verb = this.#pick(['crash', 'leave', 'pause', 'pause', 'freeze', 'freeze', 'throttle']);
+    // Only Chromium confirms a pause. This draws no number, so that pinned seeds keep their faults.
+    const when = ['', ' late'][this.lines.length % 3];
+    if (verb === 'pause' && !this.#isOfTabs && when !== undefined) {
+      this.lines.push(`hang leader 2600${when}`);
+      return;
+    }
     this.lines.push(`${verb} leader${verb === 'throttle' ? ' 1000' : ''}`);
   }
 
@@ -291,7 +297,8 @@ class ScheduleBuilder {
       this.lines.push(`hide ${id}`, 'run 200', `pause ${id}`, 'run 2600');
       this.#states.set(id, 'paused');
     }
-    this.lines.push(`hint ${id} ${kind}`);
+    const isFalsePause = kind === 'unreachable' && this.lines.length % 2 === 0;
+    this.lines.push(`hint ${id} ${isFalsePause ? 'paused' : kind}`);
   }
 
   cut(): void {

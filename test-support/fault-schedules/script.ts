@@ -88,6 +88,7 @@ const COMMANDS = new Map<string, Command>([
   ['show', toRunning((sim, id) => sim.show(id))],
   ['proof', (sim, [id = '']) => sim.proof(id)],
   ['hint', hint],
+  ['hang', hang],
   ['tiebreaker', toAwake(setTiebreaker)],
   [
     'throttle',
@@ -163,6 +164,20 @@ function add(sim: Simulation, [id = '']: readonly string[], values: Values): voi
 function hint(sim: Simulation, [name = '', kind]: readonly string[]): void {
   const id = resolveId(sim, name);
   if (id !== undefined) sim.hint(id, kind as Exclude<Hint, 'gone'>);
+}
+
+/**
+ * `hang leader 2600 late`. Pauses a node, and reports that after the given time, as `webrtc()` does.
+ * A `late` hint arrives just after the node has resumed.
+ */
+async function hang(sim: Simulation, [name = '', ms, when]: readonly string[]): Promise<void> {
+  const id = resolveId(sim, name);
+  if (id === undefined || !sim.running.includes(id)) return;
+
+  sim.pause(id);
+  await sim.run(Number(ms));
+  if (when === 'late') sim.resume(id);
+  sim.hint(id, 'paused');
 }
 
 function resolveId(sim: Simulation, name: string): string | undefined {

@@ -29,6 +29,8 @@ export default class SimplePeer {
   constructor(options: Options);
   /** Bytes buffered in the data channel, or 0 if there is no channel. */
   readonly bufferSize: number;
+  /** Whether the data channel is open. */
+  readonly connected: boolean;
   /** `null` once destroyed, and absent if the platform refused to create it. */
   readonly _pc?: RTCPeerConnection | null;
   signal(data: object): void;

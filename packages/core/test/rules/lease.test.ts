@@ -90,3 +90,81 @@ it('E8: a leader without a possible successor keeps its term after any stall', a
   await sim.run(2000);
   expect([jobs.starts, sim.node('n1').leadership.isSelf]).toEqual([[], true]);
 });
+
+describe.each([2, 3])('a leader among %d whose browser confirms its pause', (nodes) => {
+  /** Blocks the leader for `ms`, and hints when a link would stall, or 2.1 s in at the earliest. */
+  async function hang(sim, ms = Infinity) {
+    sim.hint('n1', 'present');
+    sim.pause('n1');
+    await sim.run(2100);
+    sim.hint('n1', 'paused');
+    if (ms === Infinity) return;
+    await sim.run(ms - 2100);
+    sim.resume('n1');
+  }
+
+  it('M16b: is replaced when its lease ends, however often that is repeated', async () => {
+    for (const seed of SEEDS) {
+      const { sim, jobs } = await start(nodes, seed);
+      const startedAt = sim.now;
+      await hang(sim);
+      for (let step = 0; step < 100 && jobs.starts.length === 0; step += 1) {
+        sim.hint('n1', 'paused');
+        await sim.run(20);
+      }
+      expect(sim.now - startedAt).toBeGreaterThan(2750);
+      expect(sim.now - startedAt).toBeLessThan(3450);
+    }
+  });
+
+  it('M16b: keeps its job if it resumes after 2.5 s, even without its signaling socket', async () => {
+    for (const seed of SEEDS) {
+      const { sim, jobs } = await start(nodes, seed);
+      await hang(sim, 2500);
+      await sim.run(5000);
+
+      sim.pause('n1');
+      sim.hint('n1', 'away');
+      sim.hint('n1', 'paused');
+      await sim.run(2500);
+      sim.resume('n1');
+      await sim.run(5000);
+      expect([seed, jobs.starts]).toEqual([seed, []]);
+    }
+  });
+
+  it('M16b: runs no second job if an outage follows its pause', async () => {
+    for (const seed of SEEDS) {
+      const { sim, jobs } = await start(nodes, seed);
+      await hang(sim);
+      await sim.run(400);
+      sim.net.partition([['n1'], sim.running.slice(1)]);
+      sim.resume('n1');
+      await sim.run(5000);
+      expect([seed, jobs.starts, jobs.overlaps]).toEqual([seed, ['n2'], []]);
+    }
+  });
+});
+
+it('M16b: the next message clears a hint, so a later outage gets the usual wait', async () => {
+  const { sim, jobs } = await start(2);
+  sim.hint('n1', 'present');
+  sim.hint('n1', 'paused');
+  await sim.run(1000);
+  sim.net.cut('n1', 'n2');
+  await sim.run(10_000);
+  expect(jobs.starts).toEqual([]);
+});
+
+it.each([{ heartbeatIntervalMs: 2000 }, { minLeaderSuspicionMs: 4000 }])(
+  'M16b: a hint counts for nothing with %j',
+  async (detection) => {
+    const { sim, jobs } = await start(2, 1, { detection });
+    sim.hint('n1', 'present');
+    sim.net.cut('n1', 'n2');
+    await sim.run(2600);
+    sim.hint('n1', 'paused');
+    await sim.run(7000);
+    expect(jobs.starts).toEqual([]);
+  },
+);

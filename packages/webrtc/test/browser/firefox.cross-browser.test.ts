@@ -50,6 +50,35 @@ describe.runIf(process.platform === 'linux')('Firefox and Chromium in one room',
     expect(isEchoed).toBe(true);
   });
 
+  // Without a hint, one of two waits for at least 11.5 s, so it outlasts a block of 9 s.
+  it.each([
+    { hostIn: 'chromium', guestIn: 'chromium', isReplaced: true },
+    { hostIn: 'chromium', guestIn: 'firefox', isReplaced: true },
+    { hostIn: 'firefox', guestIn: 'chromium', isReplaced: false },
+  ])(
+    'W23: a guest in $guestIn replaces a blocked host in $hostIn without a witness: $isReplaced',
+    async ({ hostIn, guestIn, isReplaced }) => {
+      const room = { cluster: crypto.randomUUID(), signaling: site.signaling };
+      const open = (name: string) =>
+        name === 'firefox' ? firefox.open(site.origin) : chromium.openDevice();
+      const [host, guest] = [await open(hostIn), await open(guestIn)];
+      await host.evaluate(start, { ...room, id: 'host' });
+      await guest.evaluate(start, { ...room, id: 'guest' });
+      await expect.poll(() => guest.evaluate(askLeader), PATIENCE).toBe('host');
+
+      const blockedAtMs = Date.now();
+      await host.evaluate(() => page.blockSoon(9000));
+      for (const tab of [guest, host]) {
+        await expect.poll(() => tab.evaluate(askLeader), PATIENCE).toBe('guest');
+      }
+
+      const change = await guest.evaluate(() => member.changes.find((it) => it.leader === 'guest'));
+      expect(change.atMs - blockedAtMs).toBeGreaterThan(2500);
+      expect(change.atMs - blockedAtMs < 9000).toBe(isReplaced);
+      await expect.poll(() => guest.evaluate(countLinks), PATIENCE).toBe(1);
+    },
+  );
+
   it('W4, W11: Chromium guests fail over when their Firefox host closes', async () => {
     const room = { cluster: crypto.randomUUID(), signaling: site.signaling };
     const host = await firefox.open(site.origin);

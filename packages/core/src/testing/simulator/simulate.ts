@@ -328,7 +328,8 @@ export class Simulation {
   /** @internal Reports a node's presence to its peers, as a signaling server would. */
   hint(id: string, kind: Exclude<Hint, 'gone'>): void {
     const { place, node } = this.#process(id);
-    if (kind !== 'present' && kind !== 'unreachable') this.#observe({ type: 'away', node });
+    if (kind === 'paused') this.#observe({ type: 'paused', node });
+    else if (kind !== 'present' && kind !== 'unreachable') this.#observe({ type: 'away', node });
     this.#act(`hint ${id} ${kind}`);
     this.#scheduler.schedule(this.now, () => place.hintOthers(kind));
   }

@@ -47,6 +47,12 @@ const page = {
   async start({ cluster, id, ...options }: MemberOptions & { cluster: string; id: string }) {
     Object.assign(globalThis, { member: await startMember(cluster, id, options) });
   },
+  /** Blocks the page's thread for `ms`, starting in a later task. */
+  blockSoon(ms: number) {
+    setTimeout(() => {
+      for (const endMs = performance.now() + ms; performance.now() < endMs; );
+    });
+  },
   webrtc,
   connectSignaling,
   Alarm,
