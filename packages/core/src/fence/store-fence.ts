@@ -2,6 +2,7 @@ import { DoyenError } from '../base/error.ts';
 import { checkToken, type FencingToken } from '../base/token.ts';
 import { checkRequired, NAME, type Rules, withMethods } from '../base/validation.ts';
 import { TIMED_OUT, within } from '../base/within.ts';
+import { SYSTEM_CLOCK } from '../platform/system-clock.ts';
 import { MAX_STORE_MS } from '../store/record.ts';
 import type { Store } from '../store/store.ts';
 import type { FunctionFence } from './fence.ts';
@@ -105,7 +106,7 @@ class StoreFence implements FunctionFence {
 
 /** Operations take turns, so one that never settled would block the fence permanently. */
 async function awaitStore<T>(operation: Promise<T>): Promise<T> {
-  const result = await within(MAX_STORE_MS, operation);
+  const result = await within(MAX_STORE_MS, operation, { clock: SYSTEM_CLOCK });
   if (result !== TIMED_OUT) return result;
   const message = `storeFence(): the store timed out after ${MAX_STORE_MS} ms; the effect did not run`;
   throw new DoyenError('storage-failed', message);

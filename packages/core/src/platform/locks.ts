@@ -1,5 +1,6 @@
 import { withResolvers } from '../base/promise.ts';
 import { setDeadline } from '../base/within.ts';
+import { SYSTEM_CLOCK } from './system-clock.ts';
 
 /** The subset of the Web Locks API that Doyen uses. */
 export type Locks = Pick<LockManager, 'request' | 'query'>;
@@ -74,7 +75,7 @@ export async function hold(
   const { promise: granted, resolve: grant, reject: refuse } = withResolvers<() => void>();
 
   const patience = new AbortController();
-  const cancelDeadline = setDeadline(() => patience.abort(), waitMs);
+  const cancelDeadline = setDeadline(() => patience.abort(), waitMs, SYSTEM_CLOCK);
 
   const { promise: released, resolve: release } = withResolvers<void>();
   let isHeld = false;

@@ -25,10 +25,9 @@ export async function forgetAll(): Promise<void> {
   discardUnsavedWork();
   if (!hasIndexedDb()) return;
 
-  const clock = { ...SYSTEM_CLOCK, wallNow: () => Date.now() };
   try {
-    const deletions = [...(await findStoredCopies(clock))].map(([prefix, keys]) => {
-      const device = { open: browserJournals(prefix), clock };
+    const deletions = [...(await findStoredCopies(SYSTEM_CLOCK))].map(([prefix, keys]) => {
+      const device = { open: browserJournals(prefix), clock: SYSTEM_CLOCK };
       // Damage to what is being deleted is not worth a report.
       return new CopiesIndex(device, () => undefined).forgetAll(keys);
     });

@@ -339,7 +339,7 @@ export class RoomSupervisor {
   async #stop(reason: string, waitMs: number): Promise<void> {
     await this.#runExclusive(async () => this.#detach(reason)?.leave()).catch(this.#report);
     if (reason === RESTARTING) this.#changes?.flush();
-    await within(waitMs, this.#changes?.reporting);
+    await within(waitMs, this.#changes?.reporting, { clock: SYSTEM_CLOCK });
     await this.#runExclusive(async () => {
       // A visitor may have reopened the room during the wait, and the new node needs its ownership.
       if (!this.#member) await this.#release();

@@ -1,4 +1,4 @@
-import { within } from '@doyen/core/internal';
+import { SYSTEM_CLOCK, within } from '@doyen/core/internal';
 import type { Member } from './member.ts';
 
 /**
@@ -26,7 +26,7 @@ export class Vacancy {
   async #start(): Promise<void> {
     const startedAt = performance.now();
     // The last visitor's calls may still be running, and can set timers too.
-    await within(IDLE_MS, this.#member.whenSaved());
+    await within(IDLE_MS, this.#member.whenSaved(), { clock: SYSTEM_CLOCK });
     if (this.#isCanceled) return;
 
     const soon = this.#member.timers().filter(({ delayMs }) => delayMs <= MAX_EMPTY_MS);

@@ -160,6 +160,17 @@ describe('a hidden tab with timers throttled to once a minute', { timeout: 150_0
     await tab.until(() => 'hasRung' in globalThis, { withinMs: 15_000 });
   });
 
+  it('B3d: a deadline without a node is on time after a chain of timers', async () => {
+    await one.page.evaluate(async () => {
+      const wait = () => new Promise((resolve) => setTimeout(resolve));
+      void wait()
+        .then(wait)
+        .then(() => page.within(2000, new Promise(() => undefined), { clock: page.SYSTEM_CLOCK }))
+        .then(() => Object.assign(globalThis, { hasExpired: true }));
+    });
+    await one.until(() => 'hasExpired' in globalThis, { withinMs: 15_000 });
+  });
+
   it("W5: reconnects at its peer's request if workers are blocked", async () => {
     await strict.page.evaluate(() => {
       const policy = document.createElement('meta');

@@ -1,4 +1,4 @@
-import { ALARM_CLOCK, type DoyenError, setDeadline, withResolvers } from '@doyen/core/internal';
+import { type DoyenError, SYSTEM_CLOCK, setDeadline, withResolvers } from '@doyen/core/internal';
 import { type PostOptions, retryAfterMs, timeoutError } from './endpoint.ts';
 
 interface Attempt {
@@ -73,7 +73,7 @@ export class Attempts {
       if (!this.#isExcused) this.error = error;
       this.#onChange();
     };
-    const cancelDeadline = setDeadline(onOverdue, SLOW_MS, ALARM_CLOCK);
+    const cancelDeadline = setDeadline(onOverdue, SLOW_MS, SYSTEM_CLOCK);
 
     const error = await this.#save(options).then(
       () => undefined,

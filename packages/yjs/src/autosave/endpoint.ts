@@ -1,9 +1,9 @@
 import {
-  ALARM_CLOCK,
   abortable,
   DoyenError,
   describeThrown,
   redactUrls,
+  SYSTEM_CLOCK,
   setDeadline,
 } from '@doyen/core/internal';
 import * as Y from 'yjs';
@@ -37,7 +37,7 @@ export async function post(
   const isSmall = body.length < MAX_KEEPALIVE_BYTES;
   const controller = new AbortController();
   const { signal } = controller;
-  const giveUpAfter = (ms: number) => setDeadline(() => controller.abort(), ms, ALARM_CLOCK);
+  const giveUpAfter = (ms: number) => setDeadline(() => controller.abort(), ms, SYSTEM_CLOCK);
 
   let cancelDeadline = giveUpAfter(isSmall ? LOST_MS : TRANSFER_MS);
   let response: Response | undefined;

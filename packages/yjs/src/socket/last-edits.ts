@@ -1,4 +1,4 @@
-import { ALARM_CLOCK, setDeadline } from '@doyen/core/internal';
+import { SYSTEM_CLOCK, setDeadline } from '@doyen/core/internal';
 import type { Target } from './connection.ts';
 import type { Frame } from './messages.ts';
 import { AUTH, type Head, isAnswer, STEP_1, SYNC, UPDATE } from './protocols/protocol.ts';
@@ -89,7 +89,7 @@ export class LastEdits {
       return;
     }
     this.#ask();
-    setDeadline(rescue, CONFIRM_MS, ALARM_CLOCK);
+    setDeadline(rescue, CONFIRM_MS, SYSTEM_CLOCK);
   }
 
   discard(): void {

@@ -1,6 +1,6 @@
 import type { DoyenError } from '../../base/error.ts';
 import { RestartBackoff } from '../../node/restart-backoff.ts';
-import type { PageClock } from './page-clock.ts';
+import type { SystemClock } from '../../platform/system-clock.ts';
 
 /**
  * Tells one listener that its resource has stopped, or that its stream has ended (H10a, H21l).
@@ -52,11 +52,11 @@ export class Notices {
 
 /** The backoff that a notice starts for all later listeners of one resource in one tab. */
 export class NoticeBackoff {
-  readonly clock: PageClock;
+  readonly clock: SystemClock;
   readonly #delays = new RestartBackoff();
   #endsAt = -Infinity;
 
-  constructor(clock: PageClock) {
+  constructor(clock: SystemClock) {
     this.clock = clock;
   }
 

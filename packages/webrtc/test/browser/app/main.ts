@@ -1,5 +1,5 @@
 import { type DoyenNode, join } from '@doyen/core';
-import { Alarm } from '@doyen/core/internal';
+import { Alarm, SYSTEM_CLOCK, within } from '@doyen/core/internal';
 import { service } from '@doyen/core/service';
 import { connectSignaling } from '@doyen/signaling/internal';
 import { Recorder } from '../../../../core/src/testing/contracts/recorder.ts';
@@ -56,6 +56,8 @@ const page = {
   webrtc,
   connectSignaling,
   Alarm,
+  SYSTEM_CLOCK,
+  within,
   Recorder,
   nodes: [] as DoyenNode[],
   /** Stops everything other than nodes. */

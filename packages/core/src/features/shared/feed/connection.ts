@@ -1,9 +1,9 @@
 import { sleep } from '../../../base/sleep.ts';
+import type { SystemClock } from '../../../platform/system-clock.ts';
 import { methodsOf } from '../../service/delegate.ts';
 import type { ServiceHandle } from '../../service/handle.ts';
 import type { Definition } from '../definition.ts';
 import { shouldRetry } from '../fail-options.ts';
-import type { PageClock } from '../page-clock.ts';
 import { watchdogOf } from '../watchdog.ts';
 import type { Source } from './source.ts';
 import type { FeedContext, FeedFactory } from './types.ts';
@@ -14,7 +14,7 @@ export interface FeedHost {
   readonly key: string;
   /** The service that runs the main connection, and provides its `status`, calls and backoff. */
   readonly main: ServiceHandle;
-  readonly clock: PageClock;
+  readonly clock: SystemClock;
   /** Logs a mistake in the application's code, once. */
   readonly warn: (message: string) => void;
 }

@@ -1,6 +1,6 @@
 import { type Deferred, withResolvers } from '../../../base/promise.ts';
 import { isFirefox } from '../../../platform/runtime.ts';
-import type { PageClock } from '../page-clock.ts';
+import type { SystemClock } from '../../../platform/system-clock.ts';
 
 /**
  * Holds back a leader's deliveries while its Firefox tab may be closing (H21o).
@@ -11,10 +11,10 @@ import type { PageClock } from '../page-clock.ts';
  * download fires that too, so the hold ends by itself.
  */
 export class UnloadHold {
-  readonly #clock: PageClock;
+  readonly #clock: SystemClock;
   #hold: { readonly event: Event; readonly done: Deferred<void>; cancelAlarm(): void } | undefined;
 
-  constructor(clock: PageClock) {
+  constructor(clock: SystemClock) {
     this.#clock = clock;
     if (isFirefox()) globalThis.addEventListener?.('beforeunload', this.#start);
   }
