@@ -10,9 +10,10 @@ export const redis = new ServerProgram({
 /**
  * Starts a Redis server with its socket and data in `folder`.
  *
- * @param {{ folder: string, isDurable?: boolean }} options `isDurable` syncs every write to disk.
+ * @param {{ folder: string, isDurable?: boolean, overrides?: Record<string, string> }} options
+ * `isDurable` syncs every write to disk.
  */
-export async function startRedis({ folder, isDurable = false }) {
+export async function startRedis({ folder, isDurable = false, overrides = {} }) {
   const socket = path.join(folder, 'redis.sock');
   const settings = {
     port: '0',
@@ -21,6 +22,7 @@ export async function startRedis({ folder, isDurable = false }) {
     save: '',
     appendonly: isDurable ? 'yes' : 'no',
     appendfsync: 'always',
+    ...overrides,
   };
   const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, value]);
   const { kill } = await redis.start(args);

@@ -39,6 +39,12 @@ export function natsBackplane(options: NatsBackplaneOptions): Backplane {
   checkRequired<NatsBackplaneOptions>(rules, options, ['connection'], 'natsBackplane()');
 
   const { connection, namespace = DEFAULT_NAMESPACE } = options;
+  if (Object(connection).options?.noEcho) {
+    throw new TypeError(
+      'natsBackplane(): the connection has noEcho, but an instance must hear its own heartbeats to become ready. Pass a connection without that option.',
+    );
+  }
+
   return {
     namespace,
     publish: async (channel, text) => connection.publish(channel, text),

@@ -19,6 +19,10 @@ export class FakeBroker {
   copies: readonly number[] = [];
   /** Every published message, for replay. */
   readonly published: { readonly channel: string; readonly text: string }[] = [];
+  /** Instances whose messages reach only themselves, as on a Redis replica. */
+  readonly muted = new Set<string>();
+  /** Instances that can publish, but receive nothing. */
+  readonly deaf = new Set<string>();
   readonly #listeners = new Set<Listener>();
   readonly #paused = new Set<string>();
   #waiting: Waiting[] = [];
@@ -26,7 +30,7 @@ export class FakeBroker {
   backplane(owner: string, namespace = 'tests'): Backplane {
     return {
       namespace,
-      publish: async (channel, text) => this.publish(channel, text),
+      publish: async (channel, text) => this.publish(channel, text, owner),
       subscribe: async (channels, deliver, signal) => {
         for (const channel of channels) {
           const listener = { owner, channel, deliver };
@@ -37,13 +41,15 @@ export class FakeBroker {
     };
   }
 
-  publish(channel: string, text: string): void {
+  publish(channel: string, text: string, sender = ''): void {
     if (this.isDown) return;
     this.published.push({ channel, text });
     let copies = 1;
     if (!channel.endsWith('.all')) [copies = 1, ...this.copies] = this.copies;
+    const hears = (owner: string) =>
+      !this.deaf.has(owner) && (owner === sender || !this.muted.has(sender));
     for (const listener of this.#listeners)
-      if (listener.channel === channel)
+      if (listener.channel === channel && hears(listener.owner))
         for (let i = 0; i < copies; i += 1) this.#waiting.push({ listener, text });
   }
 

@@ -286,3 +286,26 @@ test('S28: a removal rejects when its server closes', async () => {
   await expect(removed).rejects.toThrow('this server has closed');
   await expect(home.hub.removeElsewhere({ room })).rejects.toThrow('this server has closed');
 });
+
+test('S13d: only the instance that nobody hears is unready, until it is heard again', () => {
+  const { simulation, home, owner } = apart();
+  simulation.broker.muted.add(home.name);
+  simulation.pass(40);
+  expect([home.hub.problem, owner.hub.problem]).toEqual([
+    expect.stringContaining('does not hear this one'),
+    undefined,
+  ]);
+  expect([home.errors.length, owner.errors.length]).toEqual([1, 0]);
+
+  simulation.broker.muted.clear();
+  simulation.pass(3);
+  expect([home.hub.problem, home.hub.instances]).toEqual([undefined, 2]);
+});
+
+test('S13d: an instance that hears nothing does not make the others unready', () => {
+  const { simulation, home, owner } = apart();
+  simulation.broker.deaf.add(home.name);
+  simulation.pass(40);
+  expect(home.hub.problem).toContain('silent');
+  expect([owner.hub.problem, owner.errors]).toEqual([undefined, []]);
+});
