@@ -11,7 +11,10 @@ export function concat(parts: readonly Uint8Array[]): Uint8Array {
   return bytes;
 }
 
-/** Encodes bytes as unpadded base64url (RFC 4648, section 5). */
+/**
+ * Encodes bytes as unpadded base64url (RFC 4648, section 5). lib0's encoder needs `Buffer` wherever
+ * there is no `document`, so it would throw in Web Workers and on Cloudflare.
+ */
 export function base64url(bytes: Uint8Array): string {
   const base64 = btoa(String.fromCharCode(...bytes));
   return base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');

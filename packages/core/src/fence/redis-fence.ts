@@ -18,6 +18,10 @@ import type { FenceVerdict } from './verdict.ts';
 /** The part of a Redis client that the fence uses. Both `redis` and `ioredis` satisfy it. */
 export type RedisClient =
   | { sendCommand(words: string[]): Promise<unknown> }
+  | {
+      getSlotMaster: unknown;
+      sendCommand(key: string, isReadOnly: boolean, words: string[]): Promise<unknown>;
+    }
   | { call(command: string, ...words: string[]): Promise<unknown> };
 
 /** A command name, followed by its key and any other arguments. */
@@ -25,7 +29,7 @@ export type RedisCommand = readonly [name: string, ...words: (string | number)[]
 
 /** Options for {@link redisFence}. */
 export interface RedisFenceOptions extends FenceOptions {
-  /** A connected `redis` or `ioredis` client. */
+  /** A connected `redis` or `ioredis` client, which may be a cluster client. No `keyPrefix`. */
   readonly client: RedisClient;
   /**
    * The key of the hash that stores the high-water mark. On Redis Cluster it must share a hash tag
@@ -57,12 +61,12 @@ export function redisFence(
   options: RedisFenceOptions,
 ): Fence<readonly RedisCommand[], readonly unknown[]> {
   checkRequired(RULES, options, ['key', 'client'], 'redisFence()');
+  checkClient(options);
   return new RedisFence(options);
 }
 
 class RedisFence implements Fence<readonly RedisCommand[], readonly unknown[]> {
   readonly #options: RedisFenceOptions;
-  #sha: Promise<string> | undefined;
 
   constructor(options: RedisFenceOptions) {
     this.#options = options;
@@ -102,13 +106,7 @@ class RedisFence implements Fence<readonly RedisCommand[], readonly unknown[]> {
   }
 
   async #run(keys: readonly string[], words: readonly string[]): Promise<[FenceVerdict, unknown]> {
-    const args = [String(keys.length), ...keys, ...words];
-    this.#sha ??= sha1(REDIS_SCRIPT);
-    const reply = await this.#send('EVALSHA', await this.#sha, ...args).catch((error) => {
-      // Redis forgets scripts when it restarts; `EVAL` also stores the script again.
-      if (isUnknownScript(error)) return this.#send('EVAL', REDIS_SCRIPT, ...args);
-      throw error;
-    });
+    const reply = await this.#send('EVAL', REDIS_SCRIPT, String(keys.length), ...keys, ...words);
 
     if (!Array.isArray(reply)) {
       throw new DoyenError(
@@ -124,11 +122,29 @@ class RedisFence implements Fence<readonly RedisCommand[], readonly unknown[]> {
   }
 
   #send(command: string, ...words: string[]): Promise<unknown> {
-    const { client } = this.#options;
+    const { client, key } = this.#options;
     // Check for call() first: ioredis also has sendCommand(), with a different signature.
-    return 'call' in client
-      ? client.call(command, ...words)
-      : client.sendCommand([command, ...words]);
+    if ('call' in client) return client.call(command, ...words);
+    // No command counts as read-only, because a replica may have an outdated high-water mark.
+    if ('getSlotMaster' in client) return client.sendCommand(key, false, [command, ...words]);
+    return client.sendCommand([command, ...words]);
+  }
+}
+
+function checkClient({ client, key }: RedisFenceOptions): void {
+  if ('getSentinelNode' in client) {
+    throw new TypeError(
+      'redisFence(): a client from createSentinel() is not supported. Pass an ioredis client with the sentinels option.',
+    );
+  }
+
+  // A client prefixes the script's keys, but cannot know which of its arguments are keys too.
+  const { options, _options: clusterOptions } = Object(client);
+  const prefix = (options ?? clusterOptions)?.keyPrefix || options?.redisOptions?.keyPrefix;
+  if (prefix) {
+    throw new TypeError(
+      `redisFence(): the client has a keyPrefix, which an effect's commands would ignore. Pass a client without one, and write keys in full. If Redis has the key ${JSON.stringify(prefix + key)}, pass that as key, to keep the high-water mark.`,
+    );
   }
 }
 
@@ -142,15 +158,6 @@ function checkEffect(effect: readonly RedisCommand[]): void {
     if (length >= 1 && length <= MAX_COMMAND_WORDS) continue;
     throw new RangeError(`a command must be 1 to ${MAX_COMMAND_WORDS} words, got ${length}`);
   }
-}
-
-function isUnknownScript(error: unknown): boolean {
-  return error instanceof Error && error.message.startsWith('NOSCRIPT');
-}
-
-async function sha1(text: string): Promise<string> {
-  const digest = await crypto.subtle.digest('SHA-1', new TextEncoder().encode(text));
-  return Array.from(new Uint8Array(digest), (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
 const LIST: Rule = { expected: 'an array', isMet: Array.isArray };
