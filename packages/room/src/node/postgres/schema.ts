@@ -20,6 +20,28 @@ export const CHECK_FORMAT = `do $$ declare stored integer := 1; begin
   end if;
 end $$`;
 
+/** The SQLSTATEs with which `CHECK_SETTINGS` fails. */
+export const WRONG_ISOLATION = 'DY002';
+export const WRONG_ENCODING = 'DY003';
+
+/**
+ * Fails for settings that would otherwise fail only some statements, much later (D47b). Above
+ * `read committed`, a statement that has waited for another one's row is aborted. Another encoding
+ * rejects an entry with a character that it lacks, whereas SQL_ASCII stores any bytes.
+ */
+export const CHECK_SETTINGS = `do $$ declare
+  level text := current_setting('transaction_isolation');
+  charset text := current_setting('server_encoding');
+begin
+  if level in ('repeatable read', 'serializable') then
+    raise exception using errcode = '${WRONG_ISOLATION}',
+      message = 'default_transaction_isolation is ' || level;
+  end if;
+  if charset not in ('UTF8', 'SQL_ASCII') then
+    raise exception using errcode = '${WRONG_ENCODING}', message = 'its encoding is ' || charset;
+  end if;
+end $$`;
+
 /** The operations guide has a copy of this SQL. A test checks that both create the same tables. */
 const TABLES = `
   create table if not exists doyen.format (format integer primary key);
