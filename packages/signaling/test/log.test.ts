@@ -26,3 +26,16 @@ test('S29: an event exposes its address and room only through getters', () => {
     for (const word of ['192.0.2.7', ROOM, 'secret']) expect(text).not.toContain(word);
   expect([event?.address, event?.roomId]).toEqual(['192.0.2.7', ROOM]);
 });
+
+test('S29c: a denial is logged once, even if the client leaves before the delayed response', () => {
+  const driver = new HubDriver();
+  driver.verdict = { isAllowed: false, detail: 'why' };
+  for (const socket of ['waits', 'leaves']) {
+    driver.open(socket);
+    driver.send(socket, { type: 'hello' });
+  }
+  driver.drop('leaves');
+  driver.pass(60_000);
+  const refusal = { type: 'refused', code: 4401, reason: 'unauthorized', detail: 'why' };
+  expect(driver.log.map((event) => ({ ...event }))).toEqual([refusal, refusal]);
+});

@@ -22,7 +22,7 @@ async function verdictOn(value: unknown) {
 }
 
 test.each<[unknown, string]>([
-  ['yes', 'authorize() must return a boolean or { user, expiresAt }, got "yes"'],
+  ['yes', 'authorize() must return a boolean or { user, expiresAt }, got a string'],
   [new Response(), 'authorize() must return a boolean or { user, expiresAt }, got an object'],
   [{ user: undefined }, 'user must be a string of 1 to 256 characters, got undefined'],
   [
@@ -40,7 +40,10 @@ test.each<[unknown, string]>([
 
 test('S28: an already expired permission denies access without an error', async () => {
   for (const value of [false, undefined, null, '', { expiresAt: Date.now() - 1 }])
-    expect(await verdictOn(value)).toEqual({ verdict: { isAllowed: false }, errors: [] });
+    expect(await verdictOn(value)).toEqual({
+      verdict: { isAllowed: false, detail: expect.stringMatching(/^authorize /) },
+      errors: [],
+    });
 });
 
 test('S28: remove() requires a valid selector', async () => {
@@ -95,3 +98,13 @@ test('S28: a renewal is retried when authorize throws', async () => {
   );
   expect([client.state, authorize.mock.calls.length]).toEqual(['ready', 3]);
 }, 30_000);
+
+test('S23c: a logged request shows no cookie', async () => {
+  const authorize = vi.fn();
+  const headers: [string, string][] = [['cookie', 'hush']];
+  await authorizeClient({ authorize }, { ...request, headers }, { type: 'hello', token: 't' });
+  const given = authorize.mock.lastCall?.[0];
+
+  expect(given.headers.get('cookie')).toBe('hush');
+  expect(format(given) + JSON.stringify(given)).not.toContain('hush');
+});

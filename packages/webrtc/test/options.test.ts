@@ -55,6 +55,12 @@ describe('options', () => {
       RangeError,
       `${SECRET}, got a malformed string of 7 characters. If it came from a link, the link was truncated: ask for it again.`,
     ],
+    [
+      { signaling, secret: '3f'.repeat(32) },
+      RangeError,
+      'got hex or base64. To make one, run: node',
+    ],
+    [{ signaling, secret: `${'aB+/'.repeat(10)}aB0=` }, RangeError, 'got hex or base64'],
     [{ signaling, secret: PHRASE }, RangeError, `${SECRET}, got a guessable string`],
     [
       { signaling, secret: 'aB'.repeat(22).slice(1) },

@@ -67,6 +67,25 @@ export function isOriginAllowed(
   return host !== undefined && parseUrl(origin)?.host === host.toLowerCase();
 }
 
+/**
+ * Returns a copy of a request's headers for `authorize` (D31, S23c).
+ *
+ * A browser sends its cookies with a WebSocket request even if another site's page makes it, so
+ * that page could act as the user. `origins: '*'` admits such pages, but removes the credentials.
+ */
+export function trustedHeaders(
+  headers: Headers,
+  host: string | undefined,
+  origins: Origins | undefined,
+): Headers {
+  const trusted = new Headers(headers);
+  const origin = headers.get('origin') ?? undefined;
+  if (origins === '*' && !isOriginAllowed({ origin, host }, undefined)) {
+    for (const name of ['cookie', 'authorization']) trusted.delete(name);
+  }
+  return trusted;
+}
+
 /** Whether a URL names this machine. */
 export const isLoopback = (url: string): boolean => LOOPBACK.test(parseUrl(url)?.hostname ?? '');
 

@@ -7,6 +7,11 @@ export interface Inspection {
   readonly cluster: string;
   /** The inspected node's id. */
   readonly id: string;
+  /**
+   * The `peer` under which the signaling server logs this node. It stays after a disconnect or a
+   * denial, and is `null` until a signaling server has admitted the node.
+   */
+  readonly peer: string | null;
   readonly state: NodeState;
   /** The latest known epoch. */
   readonly epoch: number;

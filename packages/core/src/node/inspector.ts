@@ -49,6 +49,7 @@ export class Inspector {
     const { state, epoch, leader, members, unreachable = [] } = this.#engine;
 
     return {
+      peer: this.#engine.signalingPeer ?? null,
       state,
       epoch,
       leader: leader && this.#inspectMember(leader),

@@ -48,7 +48,13 @@ export function checkSecret(secret: unknown, operation: string): void {
   if (!isRandom(secret)) throw new RangeError(`${expected}, got a guessable string`);
 }
 
-function describeMalformed({ length }: string): string {
+function describeMalformed(secret: string): string {
+  // The output of `openssl rand -hex` or `-base64`.
+  if (/^([\da-f]{32,}|[a-z\d+/]+=+|[a-z\d+/]{64,})\s*$/i.test(secret)) {
+    return `hex or base64. To make one, run: node -p "crypto.randomBytes(32).toString('base64url')"`;
+  }
+
+  const { length } = secret;
   const damage = length < SECRET_LENGTH ? 'truncated' : 'altered';
   return `a malformed string of ${length} characters. If it came from a link, the link was ${damage}: ask for it again.`;
 }

@@ -8,11 +8,6 @@ export interface RoomRequest extends AuthorizeRequest {
    * any name.
    */
   readonly cluster: string | undefined;
-  /**
-   * The headers of the WebSocket request. With `origins: '*'`, they have no credentials from
-   * another origin.
-   */
-  readonly headers: Headers;
 }
 
 /** What `onChange` receives. */

@@ -1,5 +1,10 @@
 import { formatValue } from '@doyen/core/internal';
-import { isLoopback, isOriginAllowed, PROXY_HEADERS } from '@doyen/core/internal/network';
+import {
+  isLoopback,
+  isOriginAllowed,
+  PROXY_HEADERS,
+  trustedHeaders,
+} from '@doyen/core/internal/network';
 import { type Origins, roomIdOf } from '@doyen/core/websocket';
 import type { RoomRequest } from './types.ts';
 
@@ -14,22 +19,19 @@ export interface UpgradeRequest {
 /** The part of the argument of `authorize` that is known before the visitor sends its ticket. */
 export type Client = Omit<RoomRequest, 'token' | 'cluster'>;
 
-/**
- * Checks a request against the `origins` option (D31).
- *
- * A browser sends its cookies with a WebSocket request even if another site's page makes it, so
- * that page could act as the user. `origins: '*'` admits such pages, but removes the credentials.
- */
+/** Checks a request against the `origins` option (D31). */
 export function applyOriginPolicy(
   roomId: string,
   { host, address, headers }: UpgradeRequest,
   origins?: Origins,
 ) {
   const origin = headers.get('origin') ?? undefined;
-  const client: Client = { roomId, origin, address, headers: new Headers(headers) };
-  if (origins === '*' && !isOriginAllowed({ origin, host }, undefined)) {
-    for (const name of ['cookie', 'authorization']) client.headers.delete(name);
-  }
+  const client: Client = {
+    roomId,
+    origin,
+    address,
+    headers: trustedHeaders(headers, host, origins),
+  };
 
   // In development, the page and the server have different ports, so a local server accepts any
   // local origin by default. A public server behind a proxy can also see a loopback `Host` header,

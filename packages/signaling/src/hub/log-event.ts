@@ -11,7 +11,10 @@ export class LogEvent {
    * - `closed`: the socket closed for any other reason.
    */
   declare readonly type: 'joined' | 'refused' | 'closed';
-  /** The client's peer id. */
+  /**
+   * The client's peer id, which its `node.inspect()` shows as `peer`. A client has none until it has
+   * joined.
+   */
   declare readonly peer?: string;
   /** The user id returned by `authorize`. */
   declare readonly user?: string;
@@ -19,6 +22,13 @@ export class LogEvent {
   declare readonly code?: number;
   /** Why the server closed the socket; missing when the client did. */
   declare readonly reason?: string;
+  /** What caused a denial or a lost upgrade, in words that may change between releases. */
+  declare readonly detail?: string;
+  /**
+   * The `Origin` header of a request that was refused before it reached its room, as at most 128
+   * printable characters.
+   */
+  declare readonly origin?: string;
   readonly #client: Pick<LogEvent, 'address' | 'roomId'>;
 
   constructor(
@@ -34,7 +44,7 @@ export class LogEvent {
     return this.#client.address;
   }
 
-  /** The room's id, as `authorize` receives it. */
+  /** The room's id, as `authorize` receives it. Empty if the request's path named no room. */
   get roomId(): string {
     return this.#client.roomId;
   }

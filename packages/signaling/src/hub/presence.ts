@@ -85,9 +85,9 @@ export class HubPresence<C> {
     return { member, replaced };
   }
 
-  /** Whether a resume token belongs to a member of the room. */
-  canResume(roomId: string, token: string | undefined): boolean {
-    return Boolean(token && this.#rooms.get(roomId)?.memberWithToken(this.#digest(token)));
+  /** Returns the member of the room that a resume token belongs to. */
+  memberToResume(roomId: string, token: string | undefined): Member<C> | undefined {
+    return token ? this.#rooms.get(roomId)?.memberWithToken(this.#digest(token)) : undefined;
   }
 
   /** Moves an existing member to a new socket, even if the old one still looks open. */

@@ -30,6 +30,9 @@ export interface Member<C> {
 export const sourceOf = ({ address, user }: Client): string =>
   user === undefined ? address : `user ${user}`;
 
+/** The inverse of {@link sourceOf}, for a member whose connection is gone. */
+export const userOf = (source: string): string | undefined => /^user (.*)/s.exec(source)?.[1];
+
 /** The peers that share a room id. Signals never cross rooms. */
 export class Room<C> {
   readonly id: string;

@@ -13,7 +13,12 @@ const GAUGES: Readonly<Record<keyof HubMetrics, string>> = {
 };
 
 /** Reasons for rejecting a client before the WebSocket upgrade. */
-const EARLY_REFUSALS = ['no such room', 'late request', 'too many connections'] as const;
+const EARLY_REFUSALS = [
+  'no such room',
+  'no upgrade',
+  'late request',
+  'too many connections',
+] as const;
 
 /**
  * `type` and `code` are the first fields of a message. Parsing all of it would cost more than

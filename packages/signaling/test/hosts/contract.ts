@@ -5,6 +5,7 @@ import { roomIdOf } from '../../src/index.ts';
 import { connectSignaling, type SignalingClient } from '../../src/internal.ts';
 import { once, until } from '../once.ts';
 import { RawSocket } from '../raw-socket.ts';
+import { admissionContract } from './admission.ts';
 import type { Host } from './host.ts';
 import { APP_ORIGINS, type OptionsName } from './options.ts';
 
@@ -24,6 +25,7 @@ export function signalingContract(startHost: () => Promise<Host>): void {
     await host.hookCalls();
   });
   afterAll(() => host.close());
+  admissionContract(() => host);
 
   /** Sets up an unused room. */
   async function start(options: OptionsName = 'none') {
@@ -484,7 +486,12 @@ export function signalingContract(startHost: () => Promise<Host>): void {
         { type: 'joined', peer: second['peer'] },
         { type: 'refused', code: 4400, reason: 'malformed', peer: first['peer'] },
         { type: 'closed', code: 1000, peer: second['peer'] },
-        { type: 'refused', code: 1008, reason: 'origin not allowed' },
+        {
+          type: 'refused',
+          code: 1008,
+          reason: 'origin not allowed',
+          origin: 'https://other.example',
+        },
       ]);
     });
 

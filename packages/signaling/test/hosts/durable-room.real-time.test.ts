@@ -126,3 +126,18 @@ test('S8: an invalid frame closes only its socket, and invalid UTF-8 is a bad me
   expect(await second.waitFor('error')).toMatchObject({ code: 'bad_message' });
   expect(await third.waitFor('away')).toMatchObject({ seq: 1 });
 });
+
+test.concurrent('S23c: authorize still receives the headers after hibernation, or the client reconnects', async () => {
+  const url = `${await host.serve('cookieListed')}/rooms/${roomIdOf('cookies')}`;
+  const open = (cookie: string) => {
+    const headers = { origin: 'https://app.example', cookie };
+    return new RawSocket(url, { headers }, { isFrameEnough: true });
+  };
+  const [usual, huge] = [open('session=hush'), open(`session=hush; a=${'x'.repeat(20_000)}`)];
+  await Promise.all([usual.enter(), huge.enter()]);
+  await new Promise((resolve) => setTimeout(resolve, ASLEEP_MS));
+
+  for (const member of [usual, huge]) member.send({ type: 'renew' });
+  await usual.waitFor('renewed');
+  expect(await huge.closed).toBe(1012);
+});

@@ -65,6 +65,14 @@ export const OPTIONS = {
     onError: () => undefined,
   },
   logged: { limits: { maxBadMessages: 1 }, log: (event) => void hookCalls.push(event) },
+  /** Admits a session cookie, and records the log. */
+  cookie: {
+    origins: '*',
+    limits: { maxAuthDelayMs: 100 },
+    authorize: hasSession,
+    log: (event) => event.type === 'refused' && hookCalls.push(event),
+  },
+  cookieListed: { origins: ['https://app.example'], authorize: hasSession },
   iceListed: { iceServers },
   iceAsked: { iceServers: async () => iceServers },
   iceSlow: {
@@ -82,4 +90,8 @@ export type OptionsName = keyof typeof OPTIONS;
 function isGood(request: AuthorizeRequest): boolean {
   hookCalls.push(request);
   return request.token === 'good';
+}
+
+function hasSession({ headers }: AuthorizeRequest): boolean {
+  return headers.has('authorization') || /\bsession=hush\b/.test(headers.get('cookie') ?? '');
 }
