@@ -12,8 +12,8 @@ export class LogEvent {
    */
   declare readonly type: 'joined' | 'refused' | 'closed';
   /**
-   * The client's peer id, which its `node.inspect()` shows as `peer`. A client has none until it has
-   * joined.
+   * The client's peer id, which its `node.inspect()` shows as `peer`. A client has none until it
+   * has joined.
    */
   declare readonly peer?: string;
   /** The user id returned by `authorize`. */
