@@ -82,6 +82,7 @@ export class Upload {
     const count = this.#inFlight.findLastIndex(({ end }) => end <= received) + 1;
     const part = this.#inFlight.splice(0, count).at(-1);
     if (part) {
+      this.#correctRoundTrip(now - part.sentAt);
       // Counting from the part's departure, because acknowledgments that were held up arrive in a
       // burst.
       const share = ((this.#roundTripMs ?? 0) + JITTER_MS) / Math.max(now - part.sentAt, JITTER_MS);
@@ -94,6 +95,16 @@ export class Upload {
     this.#sent = Math.max(this.#sent, received);
     this.movedAt = now;
     this.#probe.restart();
+  }
+
+  /**
+   * Under jitter, the first round trip can be far shorter than the others. Each would then pass for
+   * a queue, and keep the window at its minimum, which is too small to be causing one.
+   */
+  #correctRoundTrip(sampleMs: number): void {
+    if (this.window > 2 * MIN_PART_BYTES || this.#roundTripMs === undefined) return;
+    const typicalMs = Math.min(sampleMs, LONGEST_ROUND_TRIP_MS);
+    this.#roundTripMs += (typicalMs - this.#roundTripMs) / SAMPLES;
   }
 }
 
