@@ -157,7 +157,10 @@ describe.each([1, 2, 3])('seed %i', (seed) => {
       sim.node('n1').leadership.setCandidacy(false);
       sim.net.heal();
       await sim.runUntil(() => running() !== 'pending');
-      expect(sim.node('n1').leadership.epoch).toBe(3);
+      // The merge has interrupted the call. Its caller can have taken over by the time it hears that.
+      const changes = sim.node('n1').events.filter(({ type }) => type === 'change');
+      const terms = changes.flatMap(({ leader, epoch }) => (leader ? `${leader} ${epoch}` : []));
+      expect(terms.join(', ')).toMatch(/^n1 1, n1 3(, n2 4)?$/);
 
       const next = watch(db('n2').work(0));
       await sim.run(2000);

@@ -170,11 +170,13 @@ describe.each([3, 6])('when a firewall separates the leader of %i from its succe
     expect(replicas.all.map(({ node }) => node?.leadership.epoch)).toEqual(Array(count).fill(1));
   });
 
-  it('M21: the successor still takes over within 2.5 s of a kill', async () => {
+  it('M21: the successor still takes over within about 3 s of a kill', async () => {
     const replicas = await separated();
     replicas.kill(replicas.at(0));
     await replicas.run(6000);
-    expect(replicas.gapMs).toBeLessThanOrEqual(2500);
+    // The relays' second of silence (M17), up to a heartbeat until the successor's next probe
+    // learns of it, that one's own second, and the batching of roster changes.
+    expect(replicas.gapMs).toBeLessThanOrEqual(1000 + 1000 + 1000 + 100);
     expect([replicas.working.length, replicas.overlapMs]).toEqual([1, 0]);
   });
 });
