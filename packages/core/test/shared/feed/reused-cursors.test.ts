@@ -96,9 +96,10 @@ it('H21p: compares events that JSON cannot represent', async () => {
     return pass(3000);
   };
 
-  await emit([new Map([[1, 1n]]), 2], [cyclic, 3], ['last', 4], [new Map([[1, 1n]]), 2]);
+  const event = (count: bigint) => new Map([[new Date(0), count]]);
+  await emit([event(1n), 2], [cyclic, 3], ['last', 4], [event(1n), 2]);
   expect(onGap).toHaveBeenCalledTimes(1);
-  await emit([new Map([[1, 2n]]), 2]);
+  await emit([event(2n), 2]);
   expect(onGap).toHaveBeenCalledTimes(2);
   await emit([cyclic, 3]);
 });
