@@ -1,6 +1,7 @@
 // Members that have not got in.
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { readSnippet } from '../../../../test-support/snippet.mjs';
+import { SERVER_ID } from '../../src/base/member.ts';
 import { join, type TransportHandler } from '../../src/index.ts';
 
 /** A server and its links, which the test controls. */
@@ -146,18 +147,22 @@ describe('a newcomer that nothing answers', () => {
     expect(jobs.starts).toEqual(['ada']);
   });
 
-  it("M10c: runs nothing while it is isolated, with the guide's line", async () => {
-    const { jobs, start, admit, pass } = createWorld();
-    const ada = await start('ada');
-    const line = readSnippet('docs/guide/devices.md', "!== 'isolated'");
-    new Function('node', line)(ada.node);
-    await pass(60_000);
-    expect(jobs.starts).toEqual([]);
+  it.each([0, 5000])(
+    "M10c: waits until it is in, with the guide's code after %d ms",
+    async (ms) => {
+      const { jobs, start, admit, pass } = createWorld();
+      const ada = await start('ada');
+      await pass(ms);
+      const line = readSnippet('docs/guide/devices.md', "!== 'isolated'");
+      new Function('node', line)(ada.node);
+      await pass(60_000);
+      expect(jobs.starts).toEqual([]);
 
-    admit(ada);
-    await pass(1000);
-    expect(jobs.starts).toEqual(['ada']);
-  });
+      admit(ada);
+      await pass(1000);
+      expect(jobs.starts).toEqual(['ada']);
+    },
+  );
 });
 
 it('M10c: a member without a route to an earlier one is isolated, but a survivor is not', async () => {
@@ -171,6 +176,17 @@ it('M10c: a member without a route to an earlier one is isolated, but a survivor
   deny(ada);
   await pass(30_000);
   expect(bob.states).toEqual(['joined', 'isolated', 'joined']);
+});
+
+it("M10c: a page that has lost its room's server is isolated, whatever the cause", async () => {
+  const { start, link, deny, pass } = createWorld();
+  const [page, server] = [await start('page'), await start(SERVER_ID, { hasJob: false })];
+  link(page, server);
+  page.handler.discovery(0, [{ id: SERVER_ID, instance: server.instance, isAway: false }]);
+  await pass(5000);
+  deny(server);
+  await pass(5000);
+  expect(page.states).toEqual(['joined', 'isolated']);
 });
 
 describe('a denied member', () => {
@@ -206,8 +222,20 @@ describe('a denied member', () => {
       admit(pair[id], connectMs);
       await pass(15_000);
       expect([jobs.running.size, jobs.overlaps, pair[id].node.state]).toEqual([1, 0, 'joined']);
-      expect(jobs.starts.length).toBeLessThanOrEqual(3);
+      // The member that runs the job keeps it, although a merge can restart it in a new term.
+      expect(jobs.starts.slice(1)).not.toContain(id);
     }
+  });
+
+  it('J8: waits for a leader whose signaling socket is reconnecting', async () => {
+    const { jobs, enter, admit, deny, pass } = createWorld();
+    const [ada, bob] = [await enter('ada'), await enter('bob')];
+    deny(ada);
+    await pass(8000);
+    admit(ada, 1500);
+    ada.handler.discovery(0, [{ id: 'bob', instance: bob.instance, isAway: true }]);
+    await pass(15_000);
+    expect([jobs.overlaps, jobs.starts]).toEqual([0, ['ada', 'bob']]);
   });
 
   it('J8: waits for the merge for at most 10 s', async () => {

@@ -69,6 +69,14 @@ describe.each([2, 3])('a leader among %d', (nodes) => {
     expect(jobs.starts).toEqual([]);
   });
 
+  it('E8f: keeps its job through tasks of 1.9 s with breaks of 2 s', async () => {
+    for (const seed of SEEDS) {
+      const { sim, jobs } = await start(nodes, seed);
+      await block(sim, ['n1'], { blockMs: 1900, breakMs: 2000 }, 10);
+      expect([seed, jobs.starts]).toEqual([seed, []]);
+    }
+  });
+
   it.each([1500, 2000])('M9: notices its stalls with a heartbeat of %d ms', async (ms) => {
     for (const seed of SEEDS) {
       const { sim } = await start(nodes, seed, { detection: { heartbeatIntervalMs: ms } });

@@ -1,5 +1,6 @@
 // Tells a node that is alone because it came first from one that has not got in, whose job may
 // already be running on another member (E9b, M10c, J8).
+import { SERVER_ID } from '../../../../base/member.ts';
 import { CONNECT_STEP_MS } from '../../../../base/waits.ts';
 import { emit, isDue } from '../context.ts';
 import { isLocal } from '../links/links.ts';
@@ -11,9 +12,14 @@ import type { View } from './view.ts';
 
 /** Whether this node's device meets no other, and has a reason to think that there are some. */
 export function isShutOut(view: View): boolean {
-  const isOutside = view.denial?.isActive || !view.listing || hasUnmetElder(view);
+  const { denial, listing, links } = view;
   // A denial closes its links, so it need not wait until it suspects their members.
-  return isOutside && (view.links.size === 0 || meetsNoDevice(view));
+  if (denial?.isActive) return links.size === 0 || meetsNoDevice(view);
+  if (!meetsNoDevice(view)) return false;
+
+  // The survivor of a hang may be the whole cluster, but a room with a server goes on without it.
+  const hasServer = [...(listing?.values() ?? [])].some(({ id }) => id === SERVER_ID);
+  return !listing || hasServer || hasUnmetElder(view);
 }
 
 /**
@@ -80,10 +86,10 @@ export function pollBar(view: View): void {
 
 /**
  * Whether everyone who is present follows this node's leader. The links alone would not show that,
- * because a listed peer can be between two attempts to connect.
+ * because a listed peer can be reconnecting, either to this node or to the server.
  */
 function hasMerged(view: View): boolean {
-  const listed = [...(view.listing?.values() ?? [])].filter(({ isAway }) => !isAway);
+  const listed = [...(view.listing?.values() ?? [])];
   const present: (Entry | undefined)[] = [
     ...unsuspected(view),
     ...[...view.links.values()].map(({ instance }) => entryOf(view, instance)),

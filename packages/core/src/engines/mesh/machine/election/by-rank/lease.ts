@@ -37,9 +37,11 @@ export class Lease {
     if (!isLongStall(view, gapMs)) return;
 
     // A leader that blocks for longer than it runs could renew its lease in each break, and never
-    // get to serve a call.
-    const ranMs = view.now - gapMs - this.#wokeAt;
-    const ends = ranMs < gapMs ? [view.now] : successorsOf(view).map((it) => endsAtFor(view, it));
+    // get to serve a call. The gap includes the idle time before the task, up to half an interval.
+    const blockedMs = gapMs - view.intervalMs / 2;
+    const ranMs = view.now - blockedMs - this.#wokeAt;
+    const ends =
+      ranMs < blockedMs ? [view.now] : successorsOf(view).map((it) => endsAtFor(view, it));
     this.#expiresAt = Math.min(this.#expiresAt, ...ends);
     this.#wokeAt = view.now;
   }

@@ -11,8 +11,12 @@ export function weightOf(view: View, reading: Tiebreak | null): Weight {
   // Count allies, not the roster. The roster keeps suspects, and members that this leader can hear
   // but that no longer hear it, so a leader that was cut off would seem to have the whole room.
   const side = [view.self, ...others(view).filter(isAlly)];
-  const nodeCount = countDevices(view, side);
-  return { nodeCount, createdAt: Number.MAX_SAFE_INTEGER, ...reading, sideSize: side.length };
+  const sideSize = side.length;
+  const createdAt = Number.MAX_SAFE_INTEGER;
+
+  // A leader that returns from a denial would otherwise take the job from a member that runs it.
+  if (view.isBarred) return { nodeCount: 0, createdAt, sideSize };
+  return { nodeCount: countDevices(view, side), createdAt, ...reading, sideSize };
 }
 
 /** Negative when `a` is the heavier side. */
