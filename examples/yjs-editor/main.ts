@@ -1,6 +1,6 @@
 import { defaultKeymap } from '@codemirror/commands';
 import { EditorState } from '@codemirror/state';
-import { EditorView, keymap } from '@codemirror/view';
+import { Decoration, EditorView, keymap } from '@codemirror/view';
 import { combine, join } from '@doyen/core';
 import { broadcastChannel } from '@doyen/core/transport';
 import { secretFromUrl, webrtc } from '@doyen/webrtc';
@@ -32,6 +32,11 @@ new EditorView({
     yCollab(text, provider.awareness),
     // By default, CodeMirror counts \r\n as one character. Yjs counts two, so edits would shift.
     EditorState.lineSeparator.of('\n'),
+    EditorView.atomicRanges.of(({ state }) => {
+      // Joining two lines would otherwise leave an invisible \r.
+      const breaks = [...state.doc.toString().matchAll(/\r\n/g)];
+      return Decoration.set(breaks.map(({ index }) => Decoration.mark({}).range(index, index + 2)));
+    }),
     EditorView.clipboardInputFilter.of((pasted) => pasted.replace(/\r\n?/g, '\n')),
     keymap.of([...yUndoManagerKeymap, ...defaultKeymap]),
     EditorView.lineWrapping,

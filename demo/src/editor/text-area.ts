@@ -1,6 +1,6 @@
 import { defaultKeymap } from '@codemirror/commands';
 import { EditorState } from '@codemirror/state';
-import { EditorView, keymap, placeholder } from '@codemirror/view';
+import { Decoration, EditorView, keymap, placeholder } from '@codemirror/view';
 import { yCollab, yUndoManagerKeymap } from 'y-codemirror.next';
 import type { WebsocketProvider } from 'y-websocket';
 import { createRelativePositionFromTypeIndex } from 'yjs';
@@ -21,6 +21,13 @@ export function mountTextArea({ doc, awareness }: WebsocketProvider, cursor: num
       yCollab(text, awareness),
       // By default, CodeMirror counts \r\n as one character. Yjs counts two, so edits would shift.
       EditorState.lineSeparator.of('\n'),
+      EditorView.atomicRanges.of(({ state }) => {
+        // Joining two lines would otherwise leave an invisible \r.
+        const breaks = [...state.doc.toString().matchAll(/\r\n/g)];
+        return Decoration.set(
+          breaks.map(({ index }) => Decoration.mark({}).range(index, index + 2)),
+        );
+      }),
       EditorView.clipboardInputFilter.of((pasted) => pasted.replace(/\r\n?/g, '\n')),
       // Tab is left unbound so that keyboard users can leave the editor.
       keymap.of([...yUndoManagerKeymap, ...defaultKeymap]),

@@ -105,6 +105,9 @@ test('editors and file agree on a text with CRLF and CR, and a paste adds neithe
   await ada.press('End');
   await ada.page.keyboard.type('s:');
   await untilAllHave(`${text.replace('Agenda', 'Agendas:')}!?\nOne\nTwo`);
+
+  for (const key of ['ArrowRight', 'Backspace']) await ada.press(key);
+  await untilAllHave(`${text.replace('Agenda\r\n', 'Agendas:')}!?\nOne\nTwo`);
 });
 
 /** The changelog's route for pages that still put the id in the URL. */
