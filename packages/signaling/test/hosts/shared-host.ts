@@ -16,7 +16,13 @@ import { OPTIONS, type OptionsName } from './options.ts';
 
 const INSTANCES = 3;
 // How many groups to prestart per option set. Otherwise every test would wait 2 s for discovery.
-const GROUPS: Partial<Record<OptionsName, number>> = { none: 22, named: 3 };
+const GROUPS: Partial<Record<OptionsName, number>> = {
+  none: 22,
+  named: 3,
+  logged: 3,
+  cookie: 5,
+  cookieListed: 1,
+};
 const DEFAULT_GROUPS = 2;
 
 /** Instances in this process that share their rooms over a real broker. */
@@ -60,17 +66,21 @@ class Group {
   #turn = 0;
 
   constructor(options: OptionsName, backplanes: readonly Backplane[]) {
-    const backs = backplanes.map(() => createServer());
+    const backs = backplanes.map(() =>
+      createServer((_, response) => response.writeHead(404).end()),
+    );
     this.#servers = backplanes.map((backplane) =>
       createSignalingServer({ ...OPTIONS[options], address: addressOf, backplane }),
     );
     this.#servers.forEach((server, index) => {
       server.attach(backs[index] as (typeof backs)[number]);
     });
-    this.#front.on('upgrade', (...request) => {
-      this.#turn += 1;
-      backs[this.#turn % backs.length]?.emit('upgrade', ...request);
-    });
+    for (const type of ['upgrade', 'request']) {
+      this.#front.on(type, (...request) => {
+        this.#turn += 1;
+        backs[this.#turn % backs.length]?.emit(type, ...request);
+      });
+    }
   }
 
   async listen(): Promise<string> {
