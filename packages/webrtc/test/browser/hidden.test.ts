@@ -165,7 +165,7 @@ describe('a hidden tab with timers throttled to once a minute', { timeout: 150_0
       const wait = () => new Promise((resolve) => setTimeout(resolve));
       void wait()
         .then(wait)
-        .then(() => page.within(2000, new Promise(() => undefined), { clock: page.SYSTEM_CLOCK }))
+        .then(() => page.expire(2000))
         .then(() => Object.assign(globalThis, { hasExpired: true }));
     });
     await one.until(() => 'hasExpired' in globalThis, { withinMs: 15_000 });

@@ -56,8 +56,10 @@ const page = {
   webrtc,
   connectSignaling,
   Alarm,
-  SYSTEM_CLOCK,
-  within,
+  /** Resolves at a deadline of code that has no node. */
+  async expire(ms: number): Promise<void> {
+    await within(ms, new Promise(() => undefined), { clock: SYSTEM_CLOCK });
+  },
   Recorder,
   nodes: [] as DoyenNode[],
   /** Stops everything other than nodes. */
