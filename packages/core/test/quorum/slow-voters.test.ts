@@ -3,10 +3,13 @@ import { describe, expect, it } from 'vitest';
 import {
   leaderOf,
   led,
+  nextLeader,
   others,
   type VotingOptions,
 } from '../../../../test-support/simulated-cluster.ts';
 import { JobLog, keepBlocking } from '../../../../test-support/slow-members.ts';
+import { quorum } from '../../src/engines/mesh/quorum.ts';
+import { simulate } from '../../src/testing/index.ts';
 import { PollingStation, vote } from './polling-station.ts';
 
 async function start(options: VotingOptions = {}) {
@@ -29,6 +32,28 @@ describe('a voter that keeps blocking', () => {
     keepBlocking(sim, followers.slice(index, index + 1), { blockMs: 2200, breakMs: 2800 });
     await sim.run(3000);
     expect(await failOver()).toBeLessThan(12_000);
+  });
+
+  it.each([1, 2, 3])('Q6c: campaigns if it alone is up to date (seed %d)', async (seed) => {
+    const voters = ['n1', 'n2', 'n3'];
+    const positions = new Map<string, number>();
+    const jobs = new JobLog();
+    const sim = simulate({ seed, nodes: 0, started: jobs.employ });
+    for (const id of voters) {
+      const evidence = () => positions.get(id) ?? 0;
+      sim.add(id, { election: () => quorum({ voters, evidence }) });
+    }
+
+    const leader = await nextLeader(sim);
+    const [, busy] = others(sim, leader);
+    positions.set(leader, 1).set(busy, 1);
+    keepBlocking(sim, [busy], { blockMs: 2200, breakMs: 2000 });
+    await sim.run(3000);
+
+    jobs.forget();
+    sim.crash(leader);
+    await sim.runUntil(() => jobs.starts.length > 0, { withinMs: 20_000 });
+    expect(jobs.starts).toEqual([busy]);
   });
 
   it('Q6c: keeps the new leader steady if its blocks fit into the lease', async () => {

@@ -62,6 +62,11 @@ it.each([
   ).toBeNull();
 });
 
+it('Q6c, J4: a quorum elects one of its up-to-date voters although they keep blocking', async () => {
+  const { error } = await runSchedule({ seed: 5_331_141, nodes: 5, voting: true, forMs: 60_000 });
+  expect(error).toBeNull();
+});
+
 it('Q0d, Q15: a store that is lost during bootstrap is named, and a new cluster works', async () => {
   const script = [
     'start seed=26655771 latency=5-30 jitter=on quorum=n1,n2,n3 n1 n2 n3',

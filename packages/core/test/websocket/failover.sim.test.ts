@@ -28,6 +28,32 @@ async function settled(count: number, detection = {}): Promise<Replicas> {
   return replicas;
 }
 
+describe('a starting replica', () => {
+  it('W8k: runs the job after 3 s if the other ports are closed', async () => {
+    const replicas = new Replicas(3);
+    replicas.start('ws://replica-0');
+    await replicas.run(3200);
+    expect([replicas.working.length, replicas.at(0).node?.state]).toEqual([1, 'joined']);
+  });
+
+  it('W8k, E9b: starts no job while its sidecar refuses every connection for 8 s', async () => {
+    const replicas = await settled(3);
+    replicas.kill(replicas.at(2));
+    replicas.block((one) => one === replicas.all[3]);
+    replicas.start('ws://replica-2');
+    await replicas.run(8000);
+    expect(replicas.at(3).node?.state).toBe('isolated');
+
+    replicas.block(() => false);
+    await replicas.run(10_000);
+    expect([replicas.gapMs, replicas.overlapMs, replicas.at(3).node?.state]).toEqual([
+      0,
+      0,
+      'joined',
+    ]);
+  });
+});
+
 describe('a killed leader', () => {
   it.each([
     [3, 1],
