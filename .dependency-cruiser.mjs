@@ -71,7 +71,7 @@ const rules = [
     transport: ['access/', 'platform/'],
     devtools: ['node/'],
     store: ['platform/'],
-    fence: ['store/'],
+    fence: ['store/', 'platform/'],
     engines: ['node/', 'transport/', 'store/', 'platform/'],
     features: ['node/', 'platform/', 'engines/tabs/'],
     testing: ['.*'],
