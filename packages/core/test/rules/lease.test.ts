@@ -176,3 +176,18 @@ it.each([{ heartbeatIntervalMs: 2000 }, { minLeaderSuspicionMs: 4000 }])(
     expect(jobs.starts).toEqual([]);
   },
 );
+
+it('M16c: a leader whose link is retransmitting keeps its job for 4.5 s of silence', async () => {
+  for (const seed of SEEDS) {
+    const { sim } = await start(3, seed);
+    const startedAt = sim.now;
+    sim.net.partition([['n1'], ['n2', 'n3']]);
+    await sim.run(2600);
+    sim.hint('n1', 'silent');
+
+    await sim.runUntil(() => sim.node('n2').leadership.isSelf);
+    // The silence began up to half a heartbeat before the outage.
+    expect(sim.now - startedAt).toBeGreaterThan(4000);
+    expect(sim.now - startedAt).toBeLessThan(4900);
+  }
+});
