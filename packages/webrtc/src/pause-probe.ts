@@ -11,7 +11,7 @@ export interface PauseProbeOwner {
 }
 
 /**
- * Tells a blocked page from a failing network, by closing a data channel that has no other use (W23).
+ * Tells a blocked page from a failing network, by closing a spare data channel (W23).
  *
  * A channel is closed only once the other browser has closed its half, and everything that it sent
  * before has arrived (RFC 8831, section 6.7, and RFC 6525, section 5.2.2). Chromium does its half

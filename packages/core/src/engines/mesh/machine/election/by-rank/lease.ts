@@ -85,7 +85,7 @@ function successorsOf(view: View): Entry[] {
   return others(view).filter(isEligible);
 }
 
-/** When a follower may give up on this leader. After a miss, only an answered ping has reached it. */
+/** When a follower may give up on this leader. After a miss, only an answered ping counts. */
 function endsAtFor(view: View, follower: Entry): number {
   const reachedAt = routesTo(view, follower).map((link) =>
     link.missedAt > link.answeredAt ? link.answeredAt : link.sentAt,
