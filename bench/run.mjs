@@ -34,6 +34,7 @@ const PARTS = [
   'streams',
   'replicated',
   'signaling',
+  'growth',
 ];
 /** These wait for minutes and then pass or fail, so they run only when they are named. */
 const LONG_CHECKS = ['hidden-room', 'quiet-object'];
