@@ -24,7 +24,7 @@ const prepend = (doc) => doc.getText('text').insert(0, 'a word ');
 /** @type {Edit} */
 const setCell = (doc, index) => void doc.getMap('cells').set(`row ${index}`, { total: index });
 /** @type {Edit} */
-const deleteScattered = (doc, index) => doc.getText('text').delete(index, 1);
+const deleteScattered = (doc, index) => doc.getMap('cells').delete(`row ${2 * index}`);
 
 /**
  * @param {Options} options
@@ -94,7 +94,7 @@ function* bursts(pair, options) {
     yield {
       name: `${count} scattered deletions, \`autosave()\``,
       bare: () => {
-        const doc = longText(count);
+        const doc = longTable(count);
         doc.on('update', () => undefined);
         return cpuMs(() => edited(doc, deleteScattered, count));
       },
@@ -127,7 +127,7 @@ async function sync({ leader, follower }, edit, count) {
 
 /** @param {import('./pair.mjs').Pair} pair @param {number} count */
 async function deleteSaved(pair, count) {
-  const doc = longText(count);
+  const doc = longTable(count);
   const { saving } = await openSaved(pair, doc, Y.encodeStateAsUpdate(doc));
   const ms = await cpuMs(() => Promise.all([edited(doc, deleteScattered, count), nextTask()]));
   await saving.flush();
@@ -152,10 +152,9 @@ async function openSaved({ leader }, doc, stored) {
 }
 
 /** @param {number} pairCount */
-function longText(pairCount) {
+function longTable(pairCount) {
   const doc = new Y.Doc();
-  doc.getText('text').insert(0, 'ab'.repeat(pairCount));
-  return doc;
+  return doc.transact(() => edited(doc, setCell, 2 * pairCount));
 }
 
 /** @param {Y.Doc} doc @param {Edit} edit @param {number} count */

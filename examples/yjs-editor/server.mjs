@@ -31,6 +31,7 @@ app.post('/documents', readBody, (request, response) => {
   const isNew = !fs.existsSync(file);
   const merged = mergeSave(isNew ? untitled() : fs.readFileSync(file), request.body);
   if (!merged) return response.sendStatus(400);
+  if (merged.isTooLarge) return response.sendStatus(413); // it would grow past 16 MiB
 
   if (isNew || merged.isChanged) store(file, merged.stored); // a new title must be stored too
   response.send(merged.reply);

@@ -67,3 +67,14 @@ test('a bad request gets a 4xx, and changes nothing', async () => {
   }
   expect(files()).toEqual(before);
 });
+
+test('a document stops growing at 16 MiB with a 413, and can still be loaded', async () => {
+  const id = 'd'.repeat(64);
+  const paste = () => post(edit('x'.repeat(3.5 * 2 ** 20)), { id });
+  const size = () => readFileSync(path.join(server.documents, id)).length;
+  for (let count = 0; count < 4; count += 1) expect(await paste()).toBe(200);
+
+  const before = size();
+  expect([await paste(), size()]).toEqual([413, before]);
+  expect(await post(edit(''), { id })).toBe(200);
+});

@@ -105,6 +105,9 @@ function explain(response: Response | undefined, cause: unknown): DoyenError {
     // A login page has status 200 too.
     const type = response.headers.get('content-type') ?? 'without a type';
     problem = `answered ${response.status} ${type}, but not with the reply from mergeSave().`;
+  } else if (response?.status === 413) {
+    problem =
+      'answered 413: the document or its unsaved edits are too large. Delete some content to save again.';
   } else if (response) {
     problem = `answered ${response.status}.`;
   }

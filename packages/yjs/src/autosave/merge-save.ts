@@ -1,7 +1,9 @@
 import { checkValue, DoyenError, type Rule } from '@doyen/core/internal';
 import { equalFlat } from 'lib0/array';
 import * as Y from 'yjs';
-import { decodeBody, encodeBody, REPLY, REQUEST } from './body.ts';
+import { answerPoll } from './answer-poll.ts';
+import { type Body, decodeBody, encodeBody, REPLY, REQUEST } from './body.ts';
+import { editsOf, isEmpty } from './edits.ts';
 
 /**
  * Merges a request from {@link autosave} into a stored document. It does no I/O and changes neither
@@ -16,63 +18,112 @@ import { decodeBody, encodeBody, REPLY, REQUEST } from './body.ts';
  * - `stored` is the merged document, as a Yjs update. It has no deleted content, even if pages
  *   use `gc: false`.
  * - `isChanged` is whether the request has added anything, so that it has to be stored.
+ * - `isTooLarge` is whether its edits were left out, because they would have grown the document
+ *   past 16 MiB. That deserves a 413. A larger document can still be loaded, and can shrink.
  * - `reply` is the body of the response.
  * @throws TypeError if an argument is not binary, as when a body was parsed as text or JSON.
  * @throws {@link DoyenError} `storage-corrupt` if `stored` is not a Yjs update.
  * @example
  * const merged = mergeSave(await read(id), await request.arrayBuffer());
  * if (!merged) return new Response(null, { status: 400 });
+ * if (merged.isTooLarge) return new Response(null, { status: 413 });
  * if (merged.isChanged) await write(id, merged.stored);
  * return new Response(merged.reply);
  */
 export function mergeSave(
   stored: Uint8Array | null,
   body: Uint8Array | ArrayBuffer,
-): { stored: Uint8Array; isChanged: boolean; reply: Uint8Array<ArrayBuffer> } | null {
+): {
+  stored: Uint8Array;
+  isChanged: boolean;
+  isTooLarge: boolean;
+  reply: Uint8Array<ArrayBuffer>;
+} | null {
   checkValue('stored', stored, STORED, 'mergeSave()');
   // Express leaves the body undefined if a client sends none, or another content type.
   if (body === undefined || body === null) return null;
   checkValue('body', body, BODY, 'mergeSave()');
 
-  const doc = load(stored);
-  const before = Y.encodeStateAsUpdate(doc);
-
+  // In one of Node's shared buffers, a truncated document would be read past its end.
+  const before = new Uint8Array(stored ?? NO_EDITS);
   try {
-    const { stateVector, update } = decodeBody(REQUEST, body);
-    Y.applyUpdate(doc, update);
-    // Edits that depend on others that are missing here would pile up unchecked. The receipt shows
-    // that they were not stored, so their page sends them again, together with the missing ones.
-    doc.store.pendingStructs = null;
-    doc.store.pendingDs = null;
-
-    const after = Y.encodeStateAsUpdate(doc);
-    const isChanged = !equalFlat(before, after);
-    // Yjs accepts some malformed updates, and then fails to load its own encoding of the result.
-    if (isChanged) load(after);
-
-    const reply = encodeBody(REPLY, {
-      stateVector: Y.encodeStateVector(doc),
-      update: Y.encodeStateAsUpdate(doc, stateVector),
-    });
-    return { stored: after, isChanged, reply };
+    const request = decodeBody(REQUEST, body);
+    const merged = merge(before, request);
+    const { after, isChanged, reply } = merged ?? read(before, request.stateVector);
+    return { stored: after, isChanged, isTooLarge: !merged, reply: encodeBody(REPLY, reply) };
   } catch {
-    // The stored document was loaded above, so only the body can be at fault.
+    // If the stored document loads, only the body can be at fault.
+    checkStored(before);
     return null;
   }
 }
 
-function load(stored: Uint8Array | null): Y.Doc {
+interface Outcome {
+  readonly after: Uint8Array;
+  readonly isChanged: boolean;
+  readonly reply: Body;
+}
+
+/** Returns `undefined` if the document would grow past its limit. */
+function merge(before: Uint8Array, { stateVector, update }: Body): Outcome | undefined {
+  if (equalFlat(update, NO_EDITS)) return read(before, stateVector);
+
+  const doc = load(before);
+  let isChanged = false;
+  doc.on('afterTransaction', (transaction) => {
+    isChanged ||= !isEmpty(editsOf(transaction));
+  });
+  Y.applyUpdate(doc, update);
+  dropPending(doc);
+
+  const after = Y.encodeStateAsUpdate(doc);
+  if (isChanged && after.length > Math.max(before.length, MAX_STORED_BYTES)) return undefined;
+  // Yjs accepts some malformed updates, and then fails to load its own encoding of the result.
+  if (!equalFlat(before, after)) load(after);
+  return { after, isChanged, reply: replyOf(doc, stateVector) };
+}
+
+function read(stored: Uint8Array, stateVector: Uint8Array): Outcome {
+  const reply = answerPoll(stored, stateVector);
+  if (reply) return { after: stored, isChanged: false, reply };
+
+  const doc = load(stored);
+  dropPending(doc);
+  return { after: Y.encodeStateAsUpdate(doc), isChanged: false, reply: replyOf(doc, stateVector) };
+}
+
+function replyOf(doc: Y.Doc, stateVector: Uint8Array): Body {
+  return { stateVector: Y.encodeStateVector(doc), update: Y.encodeStateAsUpdate(doc, stateVector) };
+}
+
+function load(stored: Uint8Array): Y.Doc {
   const doc = new Y.Doc();
+  Y.applyUpdate(doc, stored);
+  return doc;
+}
+
+/**
+ * Edits that depend on others that are missing here would pile up unchecked. The receipt shows that
+ * they were not stored, so their page sends them again, together with the missing ones.
+ */
+function dropPending({ store }: Y.Doc): void {
+  store.pendingStructs = null;
+  store.pendingDs = null;
+}
+
+function checkStored(stored: Uint8Array): void {
   try {
-    // In one of Node's shared buffers, a truncated document would be read past its end.
-    if (stored) Y.applyUpdate(doc, new Uint8Array(stored));
+    load(stored);
   } catch (cause) {
     const message =
       'mergeSave(): stored is not a Yjs update. Pass the bytes that it has returned, or null for an empty document.';
     throw new DoyenError('storage-corrupt', message, { cause });
   }
-  return doc;
 }
+
+const NO_EDITS = Uint8Array.of(0, 0);
+/** Every save loads the whole document, and members cannot send each other a larger one. */
+const MAX_STORED_BYTES = 16 * 2 ** 20;
 
 /** Unlike `instanceof`, this also recognizes the bytes of another realm, such as a test's. */
 function isA(name: string, value: unknown): boolean {

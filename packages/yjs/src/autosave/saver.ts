@@ -34,6 +34,8 @@ export class Saver implements SaveListener {
   readonly #end = new AbortController();
   /** Set while the endpoint keeps refusing the closed document. */
   #giveUpAt: number | undefined;
+  /** Whether anything has been deleted since the last attempt began. */
+  #hasDeleted = false;
   #next: { readonly at: number; readonly alarm: Alarm } | undefined;
 
   /** @param notify - Called whenever the public state may have changed. */
@@ -128,6 +130,7 @@ export class Saver implements SaveListener {
 
   /** Edits from a local copy count as the page's own, although their transaction is not `local`. */
   readonly #record = (transaction: Y.Transaction): void => {
+    this.#hasDeleted ||= transaction.deleteSet.clients.size > 0;
     this.unsaved.add(editsOf(transaction), { isOwn: transaction.origin !== this.#provider });
   };
 
@@ -148,6 +151,7 @@ export class Saver implements SaveListener {
 
   async #save(options: PostOptions): Promise<void> {
     const shown = Y.snapshot(this.#doc);
+    this.#hasDeleted = false;
 
     // Without a receipt, assume that the server has everything, so that the request only loads. A
     // page that sent its whole copy could never open a document that exceeds the endpoint's limit.
@@ -225,6 +229,7 @@ export class Saver implements SaveListener {
       jitter: this.#jitter,
       last: this.attempts.last,
       failureCount: this.attempts.failureCount,
+      isStillTooLarge: this.attempts.last?.error?.code === 'too-large' && !this.#hasDeleted,
       closedCount: this.isClosed ? closedSavers.size : 0,
       unsavedSince: this.unsaved.since,
       receiptAt: this.unsaved.receiptAt,

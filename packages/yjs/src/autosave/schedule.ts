@@ -10,6 +10,8 @@ export interface ScheduleFacts {
     | undefined;
   /** How many attempts in a row have failed. */
   readonly failureCount: number;
+  /** Whether the last attempt's edits were too large, and nothing has been deleted since. */
+  readonly isStillTooLarge: boolean;
   /** If the document is closed, how many of the page's closed documents are waiting to be saved. */
   readonly closedCount: number;
   /** When the oldest unsaved edit reached the page, if there is one. */
@@ -30,7 +32,8 @@ export function nextRequestAt(facts: ScheduleFacts): number {
   if (!last) return -Infinity;
 
   if (failureCount > 0) {
-    const backoffMs = Math.min(SAVE_MS * 2 ** failureCount, MAX_RETRY_MS);
+    const maxMs = facts.isStillTooLarge ? MAX_TOO_LARGE_RETRY_MS : MAX_RETRY_MS;
+    const backoffMs = Math.min(SAVE_MS * 2 ** failureCount, maxMs);
     // No document is given up, so they slow down instead of flooding an endpoint that is failing.
     const crowding = Math.max(1, closedCount / MAX_CLOSED_AT_FULL_RATE);
     const askedMs = Math.min(last.retryAfterMs, MAX_RETRY_AFTER_MS);
@@ -55,6 +58,8 @@ const PATIENCE_MS = 2000;
 /** An idle page still fetches what was saved by people whom no member can reach. */
 const POLL_MS = 10_000;
 const MAX_RETRY_MS = 8000;
+/** Every page repeats such a request, and each makes the server load its largest document. */
+const MAX_TOO_LARGE_RETRY_MS = 60_000;
 /** A proxy's maintenance page may ask for hours, and be gone in minutes. */
 const MAX_RETRY_AFTER_MS = 300_000;
 const MAX_CLOSED_AT_FULL_RATE = 100;

@@ -1,11 +1,12 @@
 import * as Y from 'yjs';
+import { EditSet } from './edit-set.ts';
 import { covers, type Edits, isEmpty, union, without } from './edits.ts';
 
 /** Edits that were made at about the same time. */
 interface Batch {
   /** When the first of them reached the document. */
   readonly at: number;
-  edits: Edits;
+  readonly edits: EditSet;
 }
 
 /** Tracks which of a document's edits no receipt has covered yet, and since when. */
@@ -17,20 +18,19 @@ export class UnsavedEdits {
   /** Everyone's edits, oldest first. None is empty. */
   #batches: Batch[] = [];
   /** Those among them that are this page's own. */
-  #own: Edits = Y.emptySnapshot;
+  readonly #own = new EditSet();
 
   add(added: Edits, { isOwn }: { readonly isOwn: boolean }): void {
     const edits = without(added, this.receipt ?? Y.emptySnapshot);
     if (isEmpty(edits)) return;
-    if (isOwn) this.#own = union(this.#own, edits);
+    if (isOwn) this.#own.add(edits);
 
     const at = performance.now();
     const last = this.#batches.at(-1);
-    if (last && (at < last.at + BATCH_MS || this.#batches.length === MAX_BATCHES)) {
-      last.edits = union(last.edits, edits);
-    } else {
-      this.#batches.push({ at, edits });
+    if (!last || (at >= last.at + BATCH_MS && this.#batches.length < MAX_BATCHES)) {
+      this.#batches.push({ at, edits: new EditSet() });
     }
+    this.#batches.at(-1)?.edits.add(edits);
   }
 
   /** Takes note of what another member has learned from the server. */
@@ -52,7 +52,7 @@ export class UnsavedEdits {
   }
 
   get all(): Edits {
-    return this.#batches.reduce((all, { edits }) => union(all, edits), Y.emptySnapshot);
+    return this.#batches.reduce((all, { edits }) => union(all, edits.all), Y.emptySnapshot);
   }
 
   get hasAny(): boolean {
@@ -60,7 +60,7 @@ export class UnsavedEdits {
   }
 
   get hasOwn(): boolean {
-    return !isEmpty(this.#own);
+    return !this.#own.isEmpty;
   }
 
   /** When the oldest unsaved edit reached the document. */
@@ -71,10 +71,10 @@ export class UnsavedEdits {
   #setReceipt(receipt: Edits): void {
     this.receipt = receipt;
     this.receiptAt = performance.now();
-    this.#own = without(this.#own, receipt);
+    this.#own.remove(receipt);
 
-    for (const batch of this.#batches) batch.edits = without(batch.edits, receipt);
-    this.#batches = this.#batches.filter(({ edits }) => !isEmpty(edits));
+    for (const { edits } of this.#batches) edits.remove(receipt);
+    this.#batches = this.#batches.filter(({ edits }) => !edits.isEmpty);
   }
 }
 

@@ -21,6 +21,17 @@ export function readUpdate(update: Uint8Array): UpdateContent {
   return { ends, deleted: ds.clients };
 }
 
+/** `Y.mergeUpdates()` sorts all of its inputs again for each one, so it gets few at a time. */
+export function mergeUpdates(updates: Uint8Array[]): Uint8Array {
+  if (updates.length <= MERGE_WIDTH) return Y.mergeUpdates(updates);
+
+  const merged: Uint8Array[] = [];
+  for (let start = 0; start < updates.length; start += MERGE_WIDTH) {
+    merged.push(Y.mergeUpdates(updates.slice(start, start + MERGE_WIDTH)));
+  }
+  return mergeUpdates(merged);
+}
+
 /** Whether a document has reached a state vector. Pending structs do not count. */
 export function hasReached(doc: Y.Doc, stateVector: ReadonlyMap<number, number>): boolean {
   for (const [client, clock] of stateVector) {
@@ -37,3 +48,5 @@ export function hasIntegrated(doc: Y.Doc, { ends, deleted }: UpdateContent): boo
   }
   return hasReached(doc, ends);
 }
+
+const MERGE_WIDTH = 32;

@@ -1,8 +1,9 @@
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import * as Y from 'yjs';
 import { decodeBody, encodeBody, REPLY, REQUEST } from '../../src/autosave/body.ts';
 import { mergeSave } from '../../src/index.ts';
+import { hasReached } from '../../src/provider/update.ts';
 import { documentWith } from './office.ts';
 
 const stored = Y.encodeStateAsUpdate(documentWith('stored'));
@@ -93,4 +94,125 @@ test('Y60: a wrong argument or a damaged document throws, instead of blaming the
   expect(() => mergeSave(stored.subarray(0, -3), body)).toThrow(
     expect.objectContaining({ code: 'storage-corrupt' }),
   );
+});
+
+describe('a poll', () => {
+  const pollOf = (doc: Y.Doc) =>
+    encodeBody(REQUEST, { stateVector: Y.encodeStateVector(doc), update: Uint8Array.of(0, 0) });
+
+  /** The updates of two authors, the second of whom has seen the first, and deletes some of it. */
+  function history(): Uint8Array[] {
+    const updates: Uint8Array[] = [];
+    const [first, second] = [new Y.Doc(), new Y.Doc()];
+    first.on('update', (update) => updates.push(update));
+    for (const word of ['one ', 'secret ', 'three ']) first.getText('text').insert(0, word);
+
+    Y.applyUpdate(second, Y.encodeStateAsUpdate(first));
+    second.on('update', (update) => updates.push(update));
+    second.getText('text').insert(2, 'four');
+    second.getText('text').delete(10, 6);
+    return updates;
+  }
+
+  test('Y61: can be applied and has no deleted content, whatever update is stored', () => {
+    const updates = history();
+    const isLikeLoading = (kept: Uint8Array[], seenCount: number, isLoaded: boolean) => {
+      const [server, page] = [new Y.Doc(), new Y.Doc()];
+      for (const update of updates.slice(0, seenCount)) Y.applyUpdate(page, update);
+      const log = Y.mergeUpdates(kept);
+      Y.applyUpdate(server, log);
+      server.store.pendingStructs = null;
+      server.store.pendingDs = null;
+
+      const merged = mergeSave(isLoaded ? Y.encodeStateAsUpdate(server) : log, pollOf(page));
+      const reply = decodeBody(REPLY, merged?.reply as Uint8Array);
+      const wanted = Y.encodeStateAsUpdate(server, Y.encodeStateVector(page));
+      expect(merged?.isChanged).toBe(false);
+      if (isLoaded) {
+        expect(reply.stateVector).toEqual(Y.encodeStateVector(server));
+        expect(Y.decodeUpdate(reply.update).ds).toEqual(Y.decodeUpdate(wanted).ds);
+      }
+      expect(String.fromCharCode(...reply.update).includes('secret')).toBe(
+        String.fromCharCode(...wanted).includes('secret'),
+      );
+
+      const seen = Y.encodeStateAsUpdate(page);
+      expect([textOf(seen, wanted), textOf(seen, log)]).toContain(textOf(seen, reply.update));
+      Y.applyUpdate(page, reply.update);
+      expect(hasReached(page, Y.decodeStateVector(reply.stateVector))).toBe(true);
+    };
+    const inputs = [fc.subarray(updates), fc.nat(updates.length), fc.boolean()] as const;
+    fc.assert(fc.property(...inputs, isLikeLoading), { numRuns: 1000 });
+  });
+
+  test('Y61: does not confirm an edit that is missing from the stored update', () => {
+    const updates = history();
+    const page = new Y.Doc();
+    for (const update of updates) Y.applyUpdate(page, update);
+
+    const merged = mergeSave(Y.mergeUpdates(updates.slice(0, 3).toSpliced(1, 1)), pollOf(page));
+    const { stateVector } = decodeBody(REPLY, merged?.reply as Uint8Array);
+    expect([...Y.decodeStateVector(stateVector).values()]).toEqual(['one '.length]);
+  });
+
+  test('Y60: throws if the stored document parses, but cannot be loaded', () => {
+    const followsItself = Uint8Array.of(1, 1, 5, 0, 0x84, 5, 0, 1, 97, 0);
+    expect(() => mergeSave(followsItself, pollOf(new Y.Doc()))).toThrow(
+      expect.objectContaining({ code: 'storage-corrupt' }),
+    );
+  });
+
+  test('Y60: with a malformed state vector returns null', () => {
+    const request = { stateVector: Uint8Array.of(1), update: Uint8Array.of(0, 0) };
+    expect(mergeSave(stored, encodeBody(REQUEST, request))).toBeNull();
+  });
+});
+
+describe('the size limit', () => {
+  const MAX_BYTES = 16 * 2 ** 20;
+
+  /** Stores a text of this length, and then sends an edit to it. */
+  function save(length: number, edit: (text: Y.Text) => void) {
+    const doc = documentWith('x'.repeat(length));
+    const before = Y.encodeStateAsUpdate(doc);
+    const stateVector = Y.encodeStateVector(doc);
+    edit(doc.getText('text'));
+
+    const request = { ...requestOf(doc), update: Y.encodeStateAsUpdate(doc, stateVector) };
+    const merged = mergeSave(before, encodeBody(REQUEST, request));
+    const receipt = decodeBody(REPLY, merged?.reply as Uint8Array).stateVector;
+    return {
+      isChanged: merged?.isChanged,
+      isTooLarge: merged?.isTooLarge,
+      length: textOf(merged?.stored).length,
+      receipt: [...Y.decodeStateVector(receipt).values()],
+    };
+  }
+
+  const paste = (length: number) => (text: Y.Text) => text.insert(0, 'y'.repeat(length));
+
+  test('Y62: a document grows up to 16 MiB, and no receipt covers an edit beyond that', () => {
+    const length = MAX_BYTES - 200;
+    expect(save(length, paste(100))).toMatchObject({ isTooLarge: false, length: length + 100 });
+    expect(save(length, paste(200))).toEqual({
+      isChanged: false,
+      isTooLarge: true,
+      length,
+      receipt: [length],
+    });
+  });
+
+  test('Y62: a document that is already larger opens and shrinks, but does not grow', () => {
+    const length = MAX_BYTES + 1000;
+    const large = Y.encodeStateAsUpdate(documentWith('x'.repeat(length)));
+    const opened = mergeSave(large, encodeBody(REQUEST, requestOf(new Y.Doc())));
+    expect(opened?.isTooLarge).toBe(false);
+    expect(textOf(decodeBody(REPLY, opened?.reply as Uint8Array).update)).toHaveLength(length);
+
+    expect(save(length, paste(1))).toMatchObject({ isTooLarge: true, length });
+    expect(save(length, (text) => text.delete(5, 100))).toMatchObject({
+      isChanged: true,
+      length: length - 100,
+    });
+  });
 });

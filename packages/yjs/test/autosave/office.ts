@@ -149,6 +149,7 @@ export class Office {
 
     const merged = mergeSave(this.documents.get(room) ?? null, body);
     if (!merged) return new Response(null, { status: 400 });
+    if (merged.isTooLarge) return new Response(null, { status: 413 });
     if (merged.isChanged) this.documents.set(room, merged.stored);
     return condition === 'ok' ? new Response(merged.reply) : undefined;
   }

@@ -117,15 +117,15 @@ describe('who saves', () => {
     ['leaves polling to the leader', { receiptAt: 300, isInCharge: false }, 12_800],
     ['backs off', { failureCount: 1, unsavedSince: 0 }, 2000],
     ['backs off up to a limit', { failureCount: 2000 }, 8000],
+    ['backs off further from a 413', { failureCount: 2000, isStillTooLarge: true }, 60_000],
     ['waits as long as the server asks', asked(60_000), 60_000],
     ['backs off although the server asks for less', asked(-5000), 2000],
     ['waits for the server up to a limit', asked(Infinity), 300_000],
     ['slows down with many closed documents', { failureCount: 9, closedCount: 300 }, 24_000],
   ])('Y52: a page %s', (_, facts, expected) => {
     const idle = { isInCharge: true, jitter: 0.5, failureCount: 0, closedCount: 0, receiptAt: 0 };
-    expect(nextRequestAt({ ...idle, ...slow(0), unsavedSince: undefined, ...facts })).toBe(
-      expected,
-    );
+    const usual = { ...idle, ...slow(0), unsavedSince: undefined, isStillTooLarge: false };
+    expect(nextRequestAt({ ...usual, ...facts })).toBe(expected);
   });
 });
 
@@ -467,5 +467,29 @@ describe('large documents', () => {
     editor.act(() => editor.text.delete(1, 19_999));
     await office.until(editor, 'saved');
     expect([office.stored(), undo.canUndo()]).toEqual(['x', true]);
+  });
+
+  test('Y63: what is too large is retried once a minute, and promptly after a deletion', async () => {
+    const office = await Office.start();
+    const [author, ...others] = await office.openAll('n1', 'n2', 'n3');
+    author.type('saved');
+    await office.untilStored('saved');
+
+    office.maxBytes = 1000;
+    author.type('x'.repeat(2000));
+    await office.sim.run(120_000);
+    expect(author.saving.error?.message).toMatch(/answered 413.*too large.*Delete/);
+
+    office.requests.length = 0;
+    for (let second = 0; second < 300; second += 1) {
+      author.type('x');
+      await office.sim.run(1000);
+    }
+    expect(office.requests.length).toBeLessThanOrEqual(3 * 5);
+    expect(office.stored()).toBe('saved');
+
+    author.act(() => author.text.delete(6, 2299));
+    expect(await office.untilStored('savedx')).toBeLessThan(8500);
+    for (const editor of [author, ...others]) await office.until(editor, 'saved');
   });
 });
