@@ -16,12 +16,21 @@ export const SERVICE_CHANNEL = 'doyen/rpc';
 export const REPLICATION_CHANNEL = 'doyen/replicated';
 /** The channel on which a leader says why it cannot hand a job over. */
 export const JOB_CHANNEL = 'doyen/job';
+/** The channel on which members announce the `version` of their job. */
+export const VERSION_CHANNEL = 'doyen/version';
 /** The channel that carries a room's presence. */
 export const PRESENCE_CHANNEL = 'doyen/presence';
 /** The channel that carries the documents of all Yjs providers. */
 export const YJS_CHANNEL = 'doyen/yjs';
 
-const RESERVED = [SERVICE_CHANNEL, REPLICATION_CHANNEL, JOB_CHANNEL, PRESENCE_CHANNEL, YJS_CHANNEL];
+const RESERVED = [
+  SERVICE_CHANNEL,
+  REPLICATION_CHANNEL,
+  JOB_CHANNEL,
+  VERSION_CHANNEL,
+  PRESENCE_CHANNEL,
+  YJS_CHANNEL,
+];
 
 /** Whether a channel belongs to a feature, even on a node that has not added it. */
 export function isReserved(channel: string): boolean {

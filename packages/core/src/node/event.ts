@@ -1,7 +1,7 @@
 import type { DoyenError } from '../base/error.ts';
 import type { FaultCode } from '../base/fault.ts';
 import type { Member } from '../base/member.ts';
-import type { ChangeReason, LeaveReason, NodeState } from '../base/reasons.ts';
+import type { ChangeReason, LeaveReason, NodeState, PredecessorReason } from '../base/reasons.ts';
 
 /** A callback for one type of event, or an object with `handleEvent`. */
 export type Listener<E extends Event> = ((event: E) => void) | { handleEvent(event: E): void };
@@ -109,8 +109,14 @@ export interface LeaderChangeEvent extends Event {
   readonly leader: Member | null;
   /** The latest known epoch. */
   readonly epoch: number;
+  /** The `leader` of the last event, which is often `null` after a failover. */
   readonly previous: Member | null;
   readonly reason: ChangeReason;
+  /**
+   * The last leader that this node knew before `leader`, and why its term ended. It is `null` if
+   * there is no `leader`, if this node knew no earlier one, or if the same one has carried on.
+   */
+  readonly predecessor: { readonly id: string; readonly reason: PredecessorReason } | null;
 }
 
 /**

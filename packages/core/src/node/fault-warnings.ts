@@ -1,3 +1,4 @@
+import type { FaultCode } from '../base/fault.ts';
 import type { FaultEvent } from './event.ts';
 import { ListenerTracker } from './listener-tracker.ts';
 
@@ -5,18 +6,36 @@ const WINDOW_MS = 60_000;
 /** Distinct messages logged per fault code and window. */
 const MAX_WARNINGS = 5;
 
+/** The faults that report a throw in the application's own code. */
+const THROWS: readonly FaultCode[] = [
+  'callback-failed',
+  'migration-failed',
+  'service-failed',
+  'timer-failed',
+  'work-failed',
+];
+
+/** The events with one of those codes that have another cause, such as an outage. */
+export const expectedFaults = new WeakSet<Event>();
+
+/** Whether a fault should reach error monitoring, as it would if Doyen had not caught it (J11). */
+export function isBug(fault: FaultEvent): boolean {
+  return THROWS.includes(fault.code) && !expectedFaults.has(fault);
+}
+
 /** Logs the faults that no listener received. */
 export class FaultWarnings {
   readonly listeners = new ListenerTracker();
   readonly #windows = new Map<string, { endsAt: number; messages: Set<string> }>();
 
-  /** Call after dispatching `fault`. */
-  warnIfUnhandled(fault: FaultEvent, cluster: string, now: number): void {
-    if (this.listeners.wasHeard(fault) || !this.admit(fault, now)) return;
+  /** Call after dispatching `fault`. Returns whether it was logged. */
+  warnIfUnhandled(fault: FaultEvent, cluster: string, now: number): boolean {
+    if (this.listeners.wasHeard(fault) || !this.admit(fault, now)) return false;
     const { code, message, cause } = fault;
     const text = `[doyen] ${code} in cluster "${cluster}": ${message}\nListen for the node's "fault" event to handle this.`;
     // The text may come from another member, so it must not act as a format string.
     console.warn('%s', text, ...(cause === undefined ? [] : [cause]));
+    return true;
   }
 
   /** Applies the rate limit, and returns whether `fault` may be logged. */

@@ -20,6 +20,8 @@ export interface Platform extends Clock {
   random(): number;
   /** Reports page lifecycle events until `signal` aborts. Each platform serves one node. */
   watchLifecycle(listener: (kind: Lifecycle) => void, signal: AbortSignal): void;
+  /** Passes a bug in the application's code to its error monitoring. */
+  reportUncaught?(error: unknown): void;
   /** Set by the engine to receive non-fatal problems. */
   onfault?: (code: FaultCode, message: string) => void;
 }

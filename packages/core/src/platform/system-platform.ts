@@ -4,6 +4,7 @@ import { nextTask } from './next-task.ts';
 import { isPageHidden, watchPage } from './page-lifecycle.ts';
 import { noticingPauses } from './pauses.ts';
 import type { Platform } from './platform.ts';
+import { reportUncaught } from './report-uncaught.ts';
 import { WorkerTimer } from './worker-timer.ts';
 
 /** The platform for a page, a worker or a Node.js process. */
@@ -21,6 +22,7 @@ export function systemPlatform(): Platform {
     wallNow: () => Date.now(),
     random,
     nextTask,
+    reportUncaught,
     timer: (callback, delayMs) => {
       const id = setTimeout(callback, Math.min(Math.ceil(delayMs), MAX_TIMER_MS));
       return () => clearTimeout(id);

@@ -59,6 +59,7 @@ export function scriptedEngine(): ScriptedEngine {
     features: new Features(platform, fault),
     origin: { cluster: 'c', holder: 'me-1' },
     reviewHandover: () => undefined,
+    isViable: () => false,
   });
   engine.start((event) => {
     tenure.onEvent(event);

@@ -12,6 +12,7 @@ export type {
   FailureCode,
   LeaveReason,
   NodeState,
+  PredecessorReason,
   TermEndReason,
 } from '../../base/reasons.ts';
 export type { Channel, ChannelEventMap, ChannelSender } from '../../node/channel.ts';

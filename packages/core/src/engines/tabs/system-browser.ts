@@ -1,6 +1,7 @@
 import { MAX_TIMER_MS } from '../../base/clock.ts';
 import { nextTask } from '../../platform/next-task.ts';
 import { isPageHidden, watchPage } from '../../platform/page-lifecycle.ts';
+import { reportUncaught } from '../../platform/report-uncaught.ts';
 import { WorkerTimer } from '../../platform/worker-timer.ts';
 import type { Browser, PageEvent, TabChannel } from './browser.ts';
 import { countEpoch } from './count-epoch.ts';
@@ -22,6 +23,7 @@ export function systemBrowser(locks: Browser['locks']): Browser {
     },
     alarm: (callback, delayMs) => timers.set(callback, delayMs),
     nextTask,
+    reportUncaught,
     page: () => globalThis.location?.pathname,
     watchPage: (listener, signal) => watchTab(listener, signal, timers),
   };

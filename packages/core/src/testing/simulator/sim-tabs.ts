@@ -49,9 +49,11 @@ export class SimTabs implements SimEnvironment {
       start: (options) => {
         const node = this.#start(id, page, options);
         this.#nodes.set(page, node);
-        node.leadership.addEventListener('change', ({ leader, epoch }) => {
-          const isOwn = leader?.instance === node.instance;
-          if (isOwn && page.counted !== epoch) this.#watcher.unstored(epoch);
+        node.features.add({
+          onEvent: (event) => {
+            const isUnstored = event.type === 'termstart' && page.counted !== event.epoch;
+            if (isUnstored) this.#watcher.unstored(event.epoch);
+          },
         });
         return node;
       },

@@ -4,7 +4,7 @@ import { pause } from '../../../base/promise.ts';
 import { RestartBackoff } from '../../../node/restart-backoff.ts';
 import { fromPostedError } from '../../service/delegate.ts';
 import { type Listener, Outcome, type Route } from '../../service/handle.ts';
-import { resourceError } from '../resource-error.ts';
+import { logUnheard, resourceError } from '../resource-error.ts';
 import type { TopicItem } from './topic.ts';
 import { TOPIC_METHOD } from './topics.ts';
 
@@ -38,10 +38,10 @@ export async function readTopic(
    * refusing fails every 10 s, which would flood the console.
    */
   let logged: string | undefined;
-  const report = (cause: unknown): void => {
+  const report = (cause: unknown, isThrown = false): void => {
     const error = resourceError(route, cause);
     if (listener.onError) listener.onError(error);
-    else if (error.message !== logged) console.warn('[doyen]', error);
+    else if (error.message !== logged) logUnheard(error, { isThrown });
     logged = error.message;
   };
 
@@ -51,7 +51,7 @@ export async function readTopic(
       return;
     }
     if (item.type === 'error') {
-      report(fromPostedError(item.error, operation));
+      report(fromPostedError(item.error, operation), item.isThrown);
       return;
     }
 

@@ -1,0 +1,117 @@
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { createTabsNode } from '../../src/engines/tabs/join.ts';
+import { shared, sharedFeed } from '../../src/features/shared/index.ts';
+import { FencedError } from '../../src/fence/index.ts';
+import { reportUncaught } from '../../src/platform/report-uncaught.ts';
+import { fakeTabsAndTime } from '../shared/fake-time.ts';
+import { BrowserHarness } from '../sim/browser-harness.ts';
+
+const BUG = new TypeError('mail.map is not a function');
+const MINUTE = 60_000;
+const reportError = vi.fn();
+let count = 0;
+
+const bug = (): never => {
+  throw BUG;
+};
+
+beforeEach(() => {
+  reportError.mockClear();
+  vi.stubGlobal('indexedDB', {});
+  vi.stubGlobal('reportError', reportError);
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+  onTestFinished(() => warn.mockRestore());
+});
+
+function openTab() {
+  const harness = new BrowserHarness();
+  const page = Object.assign(harness.page('one'), { reportUncaught });
+  return { harness, node: createTabsNode({ cluster: 'c' }, page) };
+}
+
+it("J11: reports a job's own error once a minute", async () => {
+  const { harness, node } = openTab();
+  void node.leadership.lead(bug);
+  await harness.run(2.5 * MINUTE);
+  expect(reportError.mock.calls).toEqual([[BUG], [BUG], [BUG]]);
+});
+
+it('J11: reports nothing that a listener hears', async () => {
+  const { harness, node } = openTab();
+  node.addEventListener('fault', () => undefined);
+  void node.leadership.lead(bug);
+  await harness.run(MINUTE);
+  expect(reportError).not.toHaveBeenCalled();
+});
+
+it('J11: only logs on a server, whose reportError() may end the process', async () => {
+  vi.stubGlobal('indexedDB', undefined);
+  const { harness, node } = openTab();
+  void node.leadership.lead(bug);
+  await harness.run(1000);
+  expect(console.warn).toHaveBeenCalledOnce();
+  expect(reportError).not.toHaveBeenCalled();
+});
+
+it('J11a: a fence that is down, or has rejected the term, is not a bug', async () => {
+  const { harness, node } = openTab();
+  void node.leadership.lead(() => undefined, { fences: [{ open: async () => bug() }] });
+  void node.leadership.lead(({ token }) => {
+    if (token.epoch < 100) throw new FencedError(token, { verdict: 'stale', highestEpoch: 100 });
+  });
+  await harness.run(MINUTE);
+  expect(node.leadership.epoch).toBeGreaterThan(100);
+  expect(reportError).not.toHaveBeenCalled();
+});
+
+it("J11: reports a factory's own error", async () => {
+  fakeTabsAndTime();
+  shared(`uncaught-${++count}`, bug, { keyed: false }).subscribe(() => undefined);
+  await vi.advanceTimersByTimeAsync(50_000);
+  expect(reportError.mock.calls).toEqual([[BUG]]);
+});
+
+it('J11a: an outage is not a bug, even if the factory throws during it', async () => {
+  fakeTabsAndTime();
+  let attempts = 0;
+  const resource = shared(`uncaught-${++count}`, ({ fail }) => {
+    if (++attempts > 1) throw new TypeError('Failed to fetch');
+    fail(new Error('closed'));
+  });
+  resource('ada').subscribe(() => undefined);
+  await vi.advanceTimersByTimeAsync(5 * MINUTE);
+  expect(attempts).toBeGreaterThan(20);
+  expect(reportError).not.toHaveBeenCalled();
+});
+
+it.each([shared, sharedFeed])('J11b: onFault replaces the report and the log', async (define) => {
+  fakeTabsAndTime();
+  const onFault = vi.fn();
+  define(`uncaught-${++count}`, bug, { onFault })('ada').listen(() => undefined, {
+    onGap: () => 0,
+    onError: () => undefined,
+  });
+  await vi.advanceTimersByTimeAsync(50_000);
+  expect(onFault.mock.calls).toEqual([
+    [{ code: 'service-failed', message: expect.stringContaining(BUG.message), cause: BUG }],
+  ]);
+  expect(console.warn).not.toHaveBeenCalled();
+  expect(reportError).not.toHaveBeenCalled();
+});
+
+it("J11: reports a throw in a topic's handler, but not its fail()", async () => {
+  fakeTabsAndTime();
+  const resource = shared(`uncaught-${++count}`, ({ onTopic }) => {
+    onTopic(({ topic, fail }) => (topic === 'bug' ? bug() : fail(new Error('refused'))));
+  });
+  for (const topic of ['bug', 'refused']) resource('ada').listen(() => undefined, { topic });
+  await vi.advanceTimersByTimeAsync(5 * MINUTE);
+  expect(reportError.mock.calls).toEqual([[BUG]]);
+});
+
+it("J11: reports a throw in a feed's onGap", async () => {
+  fakeTabsAndTime();
+  sharedFeed(`uncaught-${++count}`, () => undefined)('ada').listen(() => undefined, { onGap: bug });
+  await vi.advanceTimersByTimeAsync(5 * MINUTE);
+  expect(reportError.mock.calls).toEqual([[BUG]]);
+});
