@@ -1,6 +1,8 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import * as encoding from 'lib0/encoding';
+import { describe, expect, it, vi } from 'vitest';
 import { valueCodec } from '../../src/engines/mesh/value-codec.ts';
+import { Payloads } from '../../src/features/service/protocol/payload.ts';
 
 const { decode } = valueCodec;
 const encode = (value: unknown) => valueCodec.encode(value, 'value');
@@ -110,8 +112,74 @@ describe('value codec', () => {
     read(Uint8Array.of(116, 255, 255, 255, 255, 15));
   });
 
+  it('L8: plain data has exactly the bytes of lib0, and a limit counts exactly those', () => {
+    const json = fc.jsonValue({ stringUnit: 'binary' });
+    const isPlain = (value: unknown) => !/"(\$|__proto__)":/.test(JSON.stringify(value));
+    fc.assert(
+      fc.property(fc.oneof(json, fc.jsonValue()).filter(isPlain), (value) => {
+        const bytes = encoding.encode((out) => encoding.writeAny(out, value as never));
+        expect(valueCodec.encode(value, 'value', bytes.length)).toEqual(bytes);
+        expect(valueCodec.encode(value, 'value', bytes.length - 1)).toBeUndefined();
+      }),
+    );
+  });
+
+  it('L8: converts short ASCII text without a TextEncoder or TextDecoder call for each', ({
+    onTestFinished,
+  }) => {
+    const calls = [
+      vi.spyOn(TextEncoder.prototype, 'encodeInto'),
+      vi.spyOn(TextDecoder.prototype, 'decode'),
+    ];
+    onTestFinished(() => void vi.restoreAllMocks());
+
+    const rows = Array.from({ length: 100 }, (_, id) => ({ id, name: id ? `No. ${id}` : 'Zoë' }));
+    const copied = copy(rows);
+    expect(calls.map(({ mock }) => mock.calls.length)).toEqual([1, 1]);
+    expect(copied).toEqual(rows);
+  });
+
+  it('L8: a value nests up to 500 levels', () => {
+    const nested = (depth: number): unknown => (depth === 0 ? 1 : [nested(depth - 1)]);
+    expect(copy(nested(500))).toEqual(nested(500));
+    expect(() => encode(nested(501))).toThrow(/^value\.0\.0.*… cannot .* nested too deeply/);
+  });
+
   it('L8: a huge bigint round-trips without stalling', () => {
     const long = 1n << 8_000_000n;
     expect(copy(long) === long).toBe(true);
+  });
+});
+
+describe('a value far above the limit between devices', () => {
+  const KIB = 'x'.repeat(1024);
+
+  it.each<[string, (row: object) => unknown]>([
+    ['many rows', (row) => Array(100_000).fill(row)],
+    ['rows that share a list', (row) => Array(300).fill({ list: Array(300).fill(row) })],
+    ['a map', (row) => new Map(Array.from({ length: 100_000 }, (_, key) => [key, row]))],
+    ['a sparse array', (row) => Object.assign([], { 1700000000: row })],
+    ['bytes', (row) => [new Float64Array(2 ** 22), ...Array(1000).fill(row)]],
+  ])('L8: is refused without reading or cloning the rest: %s', (name, build) => {
+    let readCount = 0;
+    const value = build({
+      get text() {
+        readCount += 1;
+        return KIB;
+      },
+    });
+    const clone = vi.spyOn(globalThis, 'structuredClone');
+
+    try {
+      expect(() => new Payloads(valueCodec).pack(value, 'save()', 'input')).toThrow(
+        new RangeError(
+          'save(): input is too large: messages between devices are limited to 16 MiB. Split it into smaller parts.',
+        ),
+      );
+      expect(clone).not.toHaveBeenCalled();
+      expect(readCount).toBeLessThanOrEqual(/sparse|bytes/.test(name) ? 0 : 16 * 1024);
+    } finally {
+      clone.mockRestore();
+    }
   });
 });
