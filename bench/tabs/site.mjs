@@ -22,6 +22,7 @@ const PAGES = [
   'quiet',
   'board',
   'streams',
+  'growth',
   'pglite',
 ];
 const SCRIPTS = [...PAGES, 'shared-worker', 'resource-worker', 'pglite-worker'];
