@@ -28,7 +28,8 @@ export async function printRatios(title, comparisons, { isSmoke }) {
       doyenMs.push(await doyen());
     }
     const [without, withDoyen] = [median(bareMs), median(doyenMs)];
-    row([name, without.toFixed(1), withDoyen.toFixed(1), `${(withDoyen / without).toFixed(1)} ×`]);
+    const ratio = without > 0 ? `${(withDoyen / without).toFixed(1)} ×` : 'too short to tell';
+    row([name, without.toFixed(1), withDoyen.toFixed(1), ratio]);
   }
 }
 

@@ -61,7 +61,7 @@ async function* comparisons(browser, follower, options) {
  * @param {Tab} tab
  * @param {unknown[]} args
  */
-function ask(tab, ...args) {
+export function ask(tab, ...args) {
   /** @param {string} method @param {unknown[]} rest */
   const call = (method, ...rest) => Reflect.get(globalThis, 'bench')[method](...rest);
   return tab.evaluate(call, ...args);

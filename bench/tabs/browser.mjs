@@ -21,7 +21,7 @@ export async function launchBrowser(overrides = {}) {
   await provide(chromium);
   // Chromium exits when the pipe closes, so it cannot outlive an interrupted run.
   const options = { ...chromiumOptions(), ignoreDefaultArgs: UNWANTED, pipe: true, ...overrides };
-  return new Browser(await puppeteer.launch({ ...options, protocolTimeout: LIMIT_MS }));
+  return new Browser(await puppeteer.launch({ protocolTimeout: LIMIT_MS, ...options }));
 }
 
 class Browser {

@@ -61,6 +61,7 @@ function createBench() {
       await Promise.all([page.api.all(), worker.api.all(), feed.api.send()]);
       if (!page.getSnapshot().isLeader) page.listen(onItem, { topic: 'items' });
     },
+    openKeys,
     async load(/** @type {unknown[]} */ next) {
       methods.load(next);
       await Promise.all([page.api.load(next), worker.api.load(next)]);
@@ -69,6 +70,19 @@ function createBench() {
       for (let turn = 0; turn < count; turn += 1) await readers[reader]?.();
     },
   };
+}
+
+/** Resolves once this many keys of one resource are ready. @param {number} length */
+async function openKeys(length) {
+  const resource = shared('keys', () => undefined);
+  const opening = Array.from(
+    { length },
+    (_, key) =>
+      new Promise((resolve) => {
+        resource(String(key)).subscribe(({ status }) => status === 'ready' && resolve(undefined));
+      }),
+  );
+  await Promise.all(opening);
 }
 
 function defineResources() {
