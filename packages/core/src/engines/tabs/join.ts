@@ -19,6 +19,7 @@ import { isBrowser, webLocks } from '../../platform/runtime.ts';
 import type { Browser } from './browser.ts';
 import { TabsEngine } from './engine.ts';
 import { DEFAULT_HANG_TIMEOUT_MS, HANG_TIMEOUT, type JoinTabsOptions } from './options.ts';
+import { pageLocks } from './page-locks.ts';
 import { systemBrowser } from './system-browser.ts';
 import { testDouble } from './test-double.ts';
 
@@ -56,7 +57,11 @@ export async function join(options: JoinTabsOptions): Promise<DoyenNode> {
   const locks = webLocks();
   await afterPrerendering(options.signal);
   // In a document with an opaque origin, the API exists but rejects every call.
-  const hasLocks = await locks?.query().catch(() => false);
+  const hasLocks =
+    locks &&
+    (await pageLocks(locks)
+      .query()
+      .catch(() => false));
   const start =
     locks && hasLocks
       ? () => createTabsNode(options, systemBrowser(locks))

@@ -5,12 +5,13 @@ import { reportUncaught } from '../../platform/report-uncaught.ts';
 import { WorkerTimer } from '../../platform/worker-timer.ts';
 import type { Browser, PageEvent, TabChannel } from './browser.ts';
 import { countEpoch } from './count-epoch.ts';
+import { pageLocks } from './page-locks.ts';
 
 /** The browser that this page or worker runs in. */
 export function systemBrowser(locks: Browser['locks']): Browser {
   const timers = new WorkerTimer((message) => browser.onfault?.('no-worker-timers', message));
   const browser: Browser = {
-    locks,
+    locks: pageLocks(locks),
     openChannel: (name) => new BroadcastChannel(name) as TabChannel,
     count: countEpoch,
     now: () => performance.now(),

@@ -11,8 +11,8 @@ export interface Key {
 }
 
 /**
- * Limits how many keys of one name a page has open (H11b). Each is a cluster with locks of its own,
- * and the browser can only list all of an origin's locks, so every key makes the others slower.
+ * Limits how many keys of one name a page has open (H11b). Each is a cluster with its own locks,
+ * channels and election, and several hundred of them take most of a minute to open.
  */
 export class OpenKeys {
   /** The idle ones are in the order in which they became idle. */
