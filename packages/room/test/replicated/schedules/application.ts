@@ -11,6 +11,8 @@ export const LATEST_VERSION = 3;
 /** A pending call is saved after `SAVE_MS` (R38), and must be in the copy after `WATCH_MS`. */
 const SAVE_MS = 300;
 const WATCH_MS = 1000;
+/** With more pending calls, a preview can lag behind the value (R22b). */
+const LONG_QUEUE = 256;
 
 /** Makes random calls on one node instance, and reports what it sees to the checker. */
 export class Application {
@@ -26,6 +28,7 @@ export class Application {
   successCount = 0;
   readonly #world: World;
   #isForgetting = false;
+  #hasPasted = false;
 
   constructor(world: World, node: SimNode) {
     const { history, phase } = world;
@@ -160,7 +163,7 @@ export class Application {
     if (!state?.isReady || this.node.hasEnded || this.#world.has('versions')) return;
     const { preview } = state;
     this.#world.history.check(preview === state.preview, 'unstable-preview', observer.name);
-    observer.onPreview(preview.log, expected);
+    observer.onPreview(preview.log, expected, { mayLag: state.pending > LONG_QUEUE });
   }
 
   #work(): void {
@@ -169,7 +172,19 @@ export class Application {
     const write = world.has('renaming') ? 'rename' : 'add';
     for (let burst = this.isIdle || world.isLull ? 0 : world.pick([1, 1, 3]); burst > 0; burst--)
       void this.call(world.pick(['add', 'add', write, 'buy', 'buy', 'read', 'fail']));
+    if (world.has('bursts') && world.phase === 'faulty' && !this.#hasPasted && world.chance(0.3))
+      this.#paste();
     world.later(this.node, world.between(10, this.gapMs), () => this.#work());
+  }
+
+  /** The whole log of a schedule must fit into one merge, so only the first pages paste. */
+  #paste(): void {
+    const world = this.#world;
+    if (this.isServer || !this.state?.isReady || world.burstCount >= 2) return;
+    this.#hasPasted = true;
+    world.burstCount += 1;
+    for (let count = world.between(LONG_QUEUE + 1, 3 * LONG_QUEUE); count > 0; count--)
+      void this.call(world.chance(0.02) ? world.pick(['buy', 'fail']) : 'add');
   }
 
   #callOptions(): ActionOptions {

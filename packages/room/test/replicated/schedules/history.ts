@@ -237,11 +237,19 @@ export class Observer {
   }
 
   /** A preview shows `expected`, and hides the gap between a merge and its replays. */
-  onPreview(preview: Log, expected: string | undefined): void {
+  onPreview(preview: Log, expected: string | undefined, { mayLag }: { mayLag: boolean }): void {
     const history = this.#history;
     const ids = idsOf(preview);
     history.check(ids.size === preview.length, 'wrong-preview', `${this.name} has a duplicate`);
-    history.check(isPrefix(this.log, preview), 'wrong-preview', `${this.name} lacks its value`);
+    // A preview that lags may lack what others have done, but none of this page's own calls.
+    const isOwn = (id: string) => id.startsWith(`${this.name}.`) && !isTimer(id);
+    const hasValue = mayLag
+      ? this.log.map(idOf).every((id) => ids.has(id) || !isOwn(id))
+      : isPrefix(this.log, preview);
+    history.check(hasValue, 'wrong-preview', `${this.name} lacks its value`);
+    for (const id of ids) {
+      history.check(!history.withoutEffect.has(id), 'wrong-preview', `${id} has no effect`);
+    }
     const acknowledged = history.mayTruncate ? [] : this.#acknowledged.keys();
     for (const id of [...acknowledged, ...(expected ? [expected] : [])])
       history.check(ids.has(id) || history.canConflict(id), 'wrong-preview', `${id} is missing`);

@@ -49,6 +49,8 @@ export type Trait =
   | 'slow'
   /** Some calls overwrite one shared field, so they can conflict. */
   | 'renaming'
+  /** Pages sometimes make more calls at once than a preview runs again after every step. */
+  | 'bursts'
   /** Calls are aborted or time out early. */
   | 'impatient';
 
@@ -85,6 +87,7 @@ export class World {
   areDisksFailing = false;
   hasWiped = false;
   executionCount = 0;
+  burstCount = 0;
   readonly #random: () => number;
   /** How far each device's wall clock is ahead. */
   readonly #wallClocks = new Map<string, number>();
