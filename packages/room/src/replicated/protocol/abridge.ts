@@ -5,6 +5,7 @@
 // server store, hold in memory and send to every page.
 import * as v from 'valibot';
 import { isObject, type Json, sizeOf } from '../value/json.ts';
+import { expand } from '../value/json-text.ts';
 import type { CallerRecord, CallerTable, LoggedCall, Outcome } from './snapshot.ts';
 
 /**
@@ -63,7 +64,7 @@ function unseenBytes({ callers }: CallerTable, partOf: (outcome: Outcome) => unk
  * so a log full of short inputs could still take 300 MB.
  */
 function isSmall(value: Json | undefined): boolean {
-  return sizeOf(value) <= MAX_INERT_BYTES && countContainers(value) <= MAX_INERT_CONTAINERS;
+  return sizeOf(value) <= MAX_INERT_BYTES && countContainers(expand(value)) <= MAX_INERT_CONTAINERS;
 }
 
 function countContainers(value: unknown): number {

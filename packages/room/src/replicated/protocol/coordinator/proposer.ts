@@ -113,13 +113,28 @@ export class Proposer {
     const hasWork =
       next.callers !== head.callers ||
       next.index > head.index ||
-      next.provisional !== head.provisional;
+      next.provisional !== head.provisional ||
+      this.#holdsOldValue;
     if (hasWork || (next.voters !== head.voters && !this.#isAwaitingCalls)) {
       this.#history = extendHistory(this.#history, next);
       this.proposedAt = env.now();
     } else if (head.timers[0] && !this.#executor.isPaused) {
       env.wakeAt(env.now() + head.timers[0].dueAt - next.time);
     }
+  }
+
+  /**
+   * A history keeps the value before its last step, and that step's patch. After a large change, an
+   * empty step releases both, which a quiet room on a server would otherwise keep for hours (R42).
+   */
+  get #holdsOldValue(): boolean {
+    const { env } = this.#context;
+    const { head, previous, deltas } = this.#history;
+    if (!env.isServer(env.self) || !previous || previous.value === head.value) return false;
+
+    const addedBytes = sizeOf(deltas.at(-1)?.patch ?? null);
+    const removedBytes = sizeOf(previous.value) + addedBytes - sizeOf(head.value);
+    return Math.max(addedBytes, removedBytes) > LARGE_CHANGE_BYTES;
   }
 
   /**
@@ -163,3 +178,5 @@ export class Proposer {
     return sizeOf(updateForFollower(this.#history, stamp, this.committed)) <= mode.smallUpdateBytes;
   }
 }
+
+const LARGE_CHANGE_BYTES = 64 * 1024;
