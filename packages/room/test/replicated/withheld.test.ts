@@ -1,5 +1,8 @@
 import { SERVER_ID } from '@doyen/core/internal';
 import { expect, test } from 'vitest';
+import { type Definition, initialSnapshot } from '../../src/replicated/protocol/definition.ts';
+import { applyDelta, createDelta } from '../../src/replicated/protocol/delta.ts';
+import type { Json } from '../../src/replicated/value/json.ts';
 import { type NamedRoomOptions, namedRoom } from './named-room.ts';
 import { drive } from './room.ts';
 import { range } from './story.ts';
@@ -84,5 +87,27 @@ test.each([false, true])(
     await sim.run(20_000);
     expect(bob.value.toSorted()).toEqual(['ada: confirmed', 'ada: first', 'bob: by Bob']);
     expect([returned.undone, returned.value]).toEqual([[], bob.value]);
+  },
+);
+
+test.each([
+  ['another', { seat: 2 }],
+  ['the same', { seat: 1 }],
+])(
+  'D29a: a delta spells out %s result in the place of one that a page has as a blank',
+  (_, result) => {
+    const recordOf = (instance: string, result: Json) => ({
+      instance,
+      id: 1,
+      index: 1,
+      time: 0,
+      outcomes: [{ id: 1, result }],
+    });
+    const empty = initialSnapshot({ initialValue: {}, version: 0 } as Definition, '1/server', 0);
+    const start = { ...empty, voters: [{}], log: { ...empty.log, first: 1, last: 1 } };
+    const next = { ...start, step: 1, callers: [recordOf('bob', result)] };
+
+    const delta = createDelta({ ...start, callers: [recordOf('ann', { seat: 1 })] }, next);
+    expect(applyDelta({ ...start, callers: [recordOf('ann', '        ')] }, delta)).toEqual(next);
   },
 );
