@@ -5,6 +5,7 @@ import { JournalDeadline } from '../replicated/runtime/journal-deadline.ts';
 import { DELETED, RESTARTING } from '../transport/room-protocol.ts';
 import { ChangeReporter } from './changes.ts';
 import { joinAsMember, type Member, type MemberListener } from './member.ts';
+import { type MemoryRequest, type MemoryShare, OUT_OF_MEMORY } from './memory.ts';
 import { NO_ROOM, reporterOf } from './options.ts';
 import { type AcquireRoom, NO_QUEUES, type Ownership, withStorageLimits } from './ownership.ts';
 import type { RoomScheduler } from './scheduler.ts';
@@ -24,6 +25,13 @@ import {
 import { Vacancy } from './vacancy.ts';
 import { Visitor } from './visitor.ts';
 
+/** What the rooms of a Node process share. */
+export interface SharedResources {
+  readonly scheduler: RoomScheduler;
+  /** @throws if the process has no memory for the room. */
+  reserveMemory(request: MemoryRequest): MemoryShare;
+}
+
 /**
  * Admits the visitors of one room, and runs the server's node while there are any. A room without
  * visitors must end up with no timers, because a timer keeps a Durable Object running and billed.
@@ -32,6 +40,7 @@ export class RoomSupervisor {
   readonly #options: AnyOptions;
   readonly #acquireRoom: AcquireRoom;
   readonly #scheduler: RoomScheduler | undefined;
+  readonly #reserveMemory: SharedResources['reserveMemory'] | undefined;
   readonly #warnings = new FaultWarnings();
   readonly #report: (error: unknown, context?: RoomErrorContext) => void;
   readonly #changes: ChangeReporter<RoomChange<object>> | undefined;
@@ -45,6 +54,8 @@ export class RoomSupervisor {
   #member: Member | null = null;
   /** Kept after the node has left, while `onChange` still has to report the last change. */
   #ownership: Ownership | null = null;
+  /** Kept for as long as `#ownership`, because that change has the room's value. */
+  #memory: MemoryShare | undefined;
   /** The last operation in the queue of `#runExclusive()`. */
   #lastExclusive: Promise<unknown> = Promise.resolve();
   /** How many operations in that queue are waiting or running. */
@@ -52,10 +63,11 @@ export class RoomSupervisor {
   /** Set while the node runs without visitors. */
   #vacancy: Vacancy | null = null;
 
-  constructor(options: AnyOptions, acquireRoom: AcquireRoom, scheduler?: RoomScheduler) {
+  constructor(options: AnyOptions, acquireRoom: AcquireRoom, shared?: SharedResources) {
     this.#options = options;
     this.#acquireRoom = acquireRoom;
-    this.#scheduler = scheduler;
+    this.#scheduler = shared?.scheduler;
+    this.#reserveMemory = shared?.reserveMemory;
     const report = reporterOf(options);
     this.#report = (error, context = this.#context) => report(error, context);
     this.#changes = options.onChange && new ChangeReporter(options.onChange, this.#report);
@@ -229,7 +241,7 @@ export class RoomSupervisor {
     const evicted = selectForQuotaEviction(visitor, this.#visitorsAt('admitted'));
     evicted?.close(CLOSE.full, 'too many sockets of this user or address');
     this.#runExclusive(() => this.#link(visitor, roomId, cluster)).catch((error) => {
-      visitor.close(CLOSE.unavailable, FAILED);
+      visitor.close(CLOSE.unavailable, Object(error).code === OUT_OF_MEMORY ? NO_MEMORY : FAILED);
       this.#report(error);
     });
   }
@@ -240,10 +252,11 @@ export class RoomSupervisor {
 
     // The scheduler limits how many rooms a principal opens at a time, so the socket may have
     // closed by the time that this runs.
-    const open = async () => (visitor.isClosed ? null : this.#join(roomId, cluster));
+    const open = async () => (visitor.isClosed ? null : this.#join(visitor, roomId, cluster));
     if (!this.#member) {
       const opening = this.#scheduler ? this.#scheduler.open(visitor.principal, open) : open();
       this.#member = await opening;
+      this.#memory?.onLoaded();
     }
 
     if (!this.#member) {
@@ -258,7 +271,7 @@ export class RoomSupervisor {
     this.#closeIfEmpty();
   }
 
-  async #join(roomId: string, cluster: string): Promise<Member | null> {
+  async #join({ principal }: Visitor, roomId: string, cluster: string): Promise<Member | null> {
     const ownership = await this.#reacquire(cluster);
     if (!ownership) return null;
 
@@ -271,6 +284,7 @@ export class RoomSupervisor {
       onError: this.#report,
       onFault: (error) => this.#warn(error),
       onViolation: (detail) => this.#reportViolation(this.#sender, detail),
+      admits: this.#reserveMemory && ((json) => this.#memory?.admits(json) ?? false),
     };
 
     try {
@@ -281,9 +295,20 @@ export class RoomSupervisor {
         return null;
       }
 
-      const schedule = this.#scheduler?.schedule;
-      return await joinAsMember(cluster, ownership.store, this.#options, listener, schedule);
-    } catch (error) {
+      this.#memory = this.#reserveMemory?.({
+        roomId,
+        principal,
+        weigh: () => this.#member?.weigh() ?? 0,
+        onEvicted: (error) => {
+          this.#report(error);
+          void this.#stop(NO_MEMORY, CLOSING_MS);
+        },
+      });
+      const store = this.#memory?.watch(ownership.store) ?? ownership.store;
+      return await joinAsMember(cluster, store, this.#options, listener, this.#scheduler?.schedule);
+    } catch (thrown) {
+      // The node takes a load that was refused for a failure of the storage.
+      const error = this.#memory?.error ?? thrown;
       // Another instance may be able to open the room, for example with a newer `version`.
       await this.#release();
       throw error;
@@ -310,6 +335,8 @@ export class RoomSupervisor {
     const ownership = this.#ownership;
     this.#ownership = null;
     this.#changes?.end();
+    this.#memory?.release();
+    this.#memory = undefined;
     await ownership?.release().catch(this.#report);
   }
 
@@ -379,6 +406,7 @@ export class RoomSupervisor {
 
 const STAYS_DELETED =
   'A page has tried to enter a deleted room, which stays closed. Give a new room a new name. To open this one again, call deleteRoom(roomId, { refill: true }), which lets pages restore their copies.';
+const NO_MEMORY = 'the server has no memory for this room';
 const FAILED = "the room failed: see the server's log";
 /**
  * How long a failing `onChange` is retried after the room has closed. That covers a restart of the

@@ -48,13 +48,16 @@ export function selectForMemoryEviction(visitors: readonly Visitor[]): Visitor |
 }
 
 /**
- * Returns the heaviest socket of the heaviest principal. If only sockets were compared, a client
- * could avoid eviction by spreading its load over many of them.
+ * Returns the heaviest socket or room of the heaviest principal. If only those were compared, a
+ * client could avoid eviction by spreading its load over many of them.
  */
-function heaviest(visitors: readonly Visitor[], weigh: (visitor: Visitor) => number) {
-  const principals = new Set(visitors.map(({ principal }) => principal));
-  const groups = [...principals].map((principal) => visitorsOf(principal, visitors));
-  const heaviestGroup = maxBy(groups, (group) => sum(group, weigh)) ?? [];
+export function heaviest<Item extends { readonly principal: string }>(
+  items: readonly Item[],
+  weigh: (item: Item) => number,
+): Item | undefined {
+  const groups = new Map<string, Item[]>(items.map(({ principal }) => [principal, []]));
+  for (const item of items) groups.get(item.principal)?.push(item);
+  const heaviestGroup = maxBy([...groups.values()], (group) => sum(group, weigh)) ?? [];
   return maxBy(heaviestGroup, weigh);
 }
 
@@ -68,7 +71,7 @@ function maxBy<Item>(items: readonly Item[], weigh: (item: Item) => number): Ite
   return items[weights.indexOf(Math.max(...weights))];
 }
 
-function sum<Item>(items: Iterable<Item>, weigh: (item: Item) => number): number {
+export function sum<Item>(items: Iterable<Item>, weigh: (item: Item) => number): number {
   return [...items].reduce((total, item) => total + weigh(item), 0);
 }
 

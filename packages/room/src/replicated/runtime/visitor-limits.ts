@@ -1,10 +1,11 @@
 // Limits the size of what a room's server parses for a visitor (D33). Parsing cannot be
 // interrupted, so a huge message would block every room in the process. Each limit is therefore
 // checked before parsing, and is just above what an honest page sends.
-import { MAX_WINDOW_BYTES, type TransferKind } from '../protocol/messages.ts';
+import { MAX_WINDOW_BYTES, type Message, type TransferKind } from '../protocol/messages.ts';
 import { MAX_COPY_BYTES } from '../protocol/modes/adoption.ts';
 import { MAX_ACTION_BYTES } from '../protocol/snapshot.ts';
 import type { Part } from '../transfer/frames.ts';
+import { sizeOf } from '../value/json.ts';
 
 /** @throws RangeError if a page would have sent this packet in parts. */
 export function checkVisitorPacket(data: Uint8Array): void {
@@ -31,6 +32,13 @@ export function admitsVisitorPart({ kind, total, sources }: Part, isUsed: boolea
   return kind !== 'fetched' || !isUsed;
 }
 
+/** Whether a message that came whole can add enough to a room to need memory for it (D52). */
+export function mayGrowState(message: Message): boolean {
+  return message.type in MAX_VISITOR_TRANSFER_BYTES && sizeOf(message) > SMALL_MESSAGE_BYTES;
+}
+
+/** Ordinary calls go on while a server is short of memory. */
+const SMALL_MESSAGE_BYTES = 4096;
 /** The largest honest packet is a promise that lists the voters of a very large room. */
 const MAX_VISITOR_PACKET_BYTES = 256 * 1024;
 /**

@@ -1,0 +1,27 @@
+import type { Store } from '@doyen/core/store';
+
+/** What a room tells the budget of its process. */
+export interface MemoryRequest {
+  readonly roomId: string;
+  /** The user or address that opens the room. */
+  readonly principal: string;
+  /** Estimates the heap that the room's state takes now. This visits all of it. */
+  weigh(): number;
+  /** The room must close, and then release its share. */
+  onEvicted(error: Error): void;
+}
+
+/** One open room's share of a process's memory. */
+export interface MemoryShare {
+  /** Set once the room has been refused or evicted. */
+  readonly error: Error | undefined;
+  /** Returns a store that counts what the room loads and saves, and refuses too large a load. */
+  watch(store: Required<Store>): Required<Store>;
+  /** The room has loaded, so `weigh()` works. */
+  onLoaded(): void;
+  /** Whether there is room to parse and run a visitor's message. If not, it is sent again. */
+  admits(json: string): boolean;
+  release(): void;
+}
+
+export const OUT_OF_MEMORY = 'out-of-memory';
