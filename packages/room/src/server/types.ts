@@ -73,6 +73,7 @@ export interface BaseServerOptions<State, A extends Actions<State>>
    *
    * It also receives a room's other faults, limited to five different ones per code per minute. The
    * code `violation` means that a visitor's message was dropped as malformed or too large.
+   * On Node, `out-of-memory` means that the room was closed or refused to keep the process alive.
    * @defaultValue `console.error`, with the room's id and name
    */
   readonly onError?: (error: unknown, context: RoomErrorContext) => void;
