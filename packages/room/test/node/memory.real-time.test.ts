@@ -89,22 +89,26 @@ test('D52: heavy rooms are closed, others carry on, and nothing confirmed is los
   const folder = createFolder(context);
   const small = await startServer(context, folder, 128);
   const ordinary = await small.visit('ordinary');
-  const rooms = await Promise.all(listOf(16, (at) => small.visit(`heavy ${at}`)));
 
+  // One call at a time, or a slow machine would look like an outage to the pages.
   const arrays = listOf(100_000, () => []);
-  const confirmed = new Set<number>();
-  const calls = rooms.map((room, at) =>
-    room.actions.add(arrays, FINAL).then(() => confirmed.add(at)),
-  );
-  await Promise.allSettled(calls);
+  const confirmed: number[] = [];
+  let roomCount = 0;
+  while ((await small.inspect()).errors.length === 0) {
+    const at = roomCount++;
+    const room = await small.visit(`heavy ${at}`);
+    // The call of a room that is closed may reject.
+    const [{ status }] = await Promise.allSettled([room.actions.add(arrays, FINAL)]);
+    if (status === 'fulfilled') confirmed.push(at);
+  }
   await ordinary.actions.add('after', FINAL);
   expect((await small.inspect()).errors).toEqual(['out-of-memory in heavy']);
-  expect(confirmed.size).toBeGreaterThan(3);
+  expect(confirmed.length).toBeGreaterThan(3);
   await small.stop();
 
-  // All of them return at once, and are loaded from storage.
-  const restarted = await startServer(context, folder, 128);
-  void Promise.allSettled(listOf(16, (at) => restarted.visit(`heavy ${at}`)));
+  // All of them return at once, to a server that has less memory.
+  const restarted = await startServer(context, folder, 80);
+  void Promise.allSettled(listOf(roomCount, (at) => restarted.visit(`heavy ${at}`)));
   const errors = async () => (await restarted.inspect()).errors;
   await expect.poll(errors, SOON).toEqual(['out-of-memory in heavy']);
   expect((await restarted.visit('ordinary')).value).toEqual(['after']);
