@@ -1,15 +1,19 @@
 import { describe, expect, test } from 'vitest';
 import { files, read } from '../../test-support/source.ts';
-import { citedRules, titles } from './title.ts';
+import { canCite, unknownRules } from './citation.ts';
+import { citedRules, RULE_ID, titles } from './title.ts';
 
 // Checks that the documentation and the tests refer to each other correctly.
 
 const NOT_BUILT = '## Not built yet';
 
-/** Ids of the rules defined in a part of the specification, one a line: `- **E1** …`. */
+/** Ids of the rules and sub-rules in a part of the specification, one a line: `- **E1** …`. */
 function definedRules(text: string): string[] {
-  return [...text.matchAll(/^- \*\*([A-Z]{1,2}\d+)\*\*/gm)].map((match) => match[1] ?? '');
+  const definitions = text.matchAll(new RegExp(`^ *- \\*\\*(${RULE_ID})\\*\\*`, 'gm'));
+  return [...definitions].map((match) => match[1] ?? '');
 }
+
+const parentOf = (id: string) => id.replace(/[a-z]+$/, '');
 
 /** Each package's file has its implemented rules. The index can define rules that are planned. */
 function specification(): { built: string[]; all: string[] } {
@@ -27,31 +31,59 @@ describe('the specification', () => {
     expect(built.length).toBeGreaterThan(0);
   });
 
-  test('has a test for every implemented rule', () => {
-    const tested = new Set(titles.flatMap(({ text }) => citedRules(text)));
-    expect(specification().built.filter((id) => !tested.has(id))).toEqual([]);
+  test('has the rule that each sub-rule belongs to', () => {
+    const { all } = specification();
+    expect(all.filter((id) => !all.includes(parentOf(id)))).toEqual([]);
   });
 
-  test('has every rule that a test cites', () => {
+  test('has a test for every implemented rule, though not for every sub-rule', () => {
+    const tested = new Set(titles.flatMap(({ text }) => citedRules(text)));
+    const rules = specification().built.filter((id) => id === parentOf(id));
+    expect(rules.filter((id) => !tested.has(id))).toEqual([]);
+  });
+
+  test('has every rule and sub-rule that a test, a comment or a page cites', () => {
     const defined = new Set(specification().all);
-    const strangers = new Map<string, string>();
-    for (const { text, file } of titles) {
-      for (const id of citedRules(text)) if (!defined.has(id)) strangers.set(id, file);
-    }
-    expect(Object.fromEntries(strangers)).toEqual({});
+    const unknown = files
+      .filter(canCite)
+      .flatMap((file) => unknownRules(file, read(file), defined).map((id) => `${file}: ${id}`));
+    expect(unknown).toEqual([]);
+  });
+
+  test('is cited by the guarantees', () => {
+    const file = 'docs/guide/guarantees.md';
+    expect(unknownRules(file, read(file), new Set())).not.toEqual([]);
   });
 });
 
-test('the guarantees cite only rules that the specification has', () => {
-  const rules = files
-    .filter((file) => file.startsWith('docs/internals/spec/'))
-    .map(read)
-    .join('\n');
-  const comments = read('docs/guide/guarantees.md').match(/<!--.*?-->/g) ?? [];
-  const cited = comments.join(' ').match(/\b[A-Z]\d+[a-z]?\b/g) ?? [];
+describe('the search for citations', () => {
+  const defined = new Set(['E4', 'E4a']);
 
-  expect(cited).not.toEqual([]);
-  expect(cited.filter((id) => !rules.includes(`- **${id}**`))).toEqual([]);
+  test.each([
+    ['a title', 'a.test.ts', "test('Z99z: elects', () => {});"],
+    ['a list in a title', 'a.test.ts', "test('E4, E4a, Z99z: elects', () => {});"],
+    ['a title without a colon', 'a.test.ts', "test.each([1])('Z99z elects %d', () => {});"],
+    ['a computed title', 'a.test.ts', `it(\`elects \${name} (Z99z)\`, () => {});`],
+    ["a helper's title", 'a.test.ts', "story('Z99z: elects');"],
+    ['a comment', 'a.ts', 'function elect() {\n  run();\n  // Waits (Z99z).\n}'],
+    ['a doc comment', 'a.mjs', '/** Waits (E4a, Z99z). */\nexport const wait = 1;'],
+    ['a scenario', 'scenarios/a.txt', '# E4: elects\nstart n1 # Z99z'],
+    ["a guide's comment", 'a.md', 'One member leads<!-- E4, Z99z -->.'],
+    ["a page's text", 'a.md', '`lead()` waits (Z99z), as does `sleep()`.'],
+  ])('finds an unknown rule in %s', (_, file, text) => {
+    expect(unknownRules(file, text, defined)).toEqual(['Z99z']);
+  });
+
+  test('finds an unknown sub-rule of a rule that exists', () => {
+    expect(unknownRules('a.ts', '// E4, E4a and E4b', defined)).toEqual(['E4b']);
+  });
+
+  test.each([
+    ['a.test.ts', "test('E4a: sells', () => buy('C3', /C4/, `C5 is sold`, C6)); // In V8"],
+    ['a.md', "Write `D99`.\n\n```ts\nbuy('C3');\n```"],
+  ])('skips the data in %s', (file, text) => {
+    expect(unknownRules(file, text, defined)).toEqual([]);
+  });
 });
 
 describe('SECURITY.md', () => {

@@ -7,6 +7,11 @@ export interface Title {
   readonly file: string;
 }
 
+/** The pattern of a rule's id, such as E4, or a sub-rule's, such as E4a. */
+export const RULE_ID = '[A-Z]\\d+[a-z]*';
+
+const LEADING_IDS = new RegExp(`^(${RULE_ID}(?:\\s*,\\s*${RULE_ID})*):`);
+
 /** Matches files that define tests, including the published contract suites. */
 const HOLDS_TESTS =
   /^packages\/[^/]+\/(test|src\/testing)\/|^demo\/(e2e|test)\/|^examples\/[^/]+\/test\/|^scripts\/(test|pack)\//;
@@ -20,10 +25,9 @@ export const titles: readonly Title[] = files.flatMap((file) => {
   return HOLDS_TESTS.test(file) && isCode(file) ? codeTitles(file) : [];
 });
 
-/** Ids at the start of a title: `E3, E4: …` gives E3 and E4. */
+/** Ids at the start of a title: `E3, E4a: …` gives E3 and E4a. */
 export function citedRules(title: string): string[] {
-  const ids = /^((?:[A-Z]{1,2}\d+)(?:\s*,\s*[A-Z]{1,2}\d+)*):/.exec(title)?.[1];
-  return ids ? ids.split(/\s*,\s*/) : [];
+  return LEADING_IDS.exec(title)?.[1]?.split(/\s*,\s*/) ?? [];
 }
 
 /** A scenario's first line is its title. */
@@ -43,7 +47,7 @@ function codeTitles(file: string): Title[] {
 }
 
 /** `test`, `it`, `describe`, also as `test.each(…)` or `suite.test`; not `test.step`. */
-function isTestFunction(callee: ts.Node): boolean {
+export function isTestFunction(callee: ts.Node): boolean {
   if (ts.isIdentifier(callee)) return /^(test|it|describe)$/.test(callee.text);
   if (ts.isCallExpression(callee)) return isTestFunction(callee.expression);
   if (!ts.isPropertyAccessExpression(callee)) return false;
