@@ -1,5 +1,5 @@
 // Bundles simple-peer's unmodified source for @doyen/webrtc, with small shims in place of the Node
-// polyfills that make up most of its prebuilt file (ADR 3).
+// polyfills that make up most of its prebuilt file (docs/internals/design/network-and-yjs.md).
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { build } from 'esbuild';

@@ -2,7 +2,7 @@ import ts from 'typescript-6';
 import { expect, test } from 'vitest';
 import { files, isProduct, parse, visit } from '../../test-support/source.ts';
 
-/** A download can fail, so each of these must be awaited by a call that then rejects (ADR 12). */
+/** A download can fail, so each of these must be awaited by a call that then rejects. */
 const AWAITED_BY_A_CALLER = [
   // `join()`
   'packages/core/src/engines/tabs/join.ts',

@@ -2,7 +2,7 @@ import { join, MemoryNetwork, memory } from '@doyen/core';
 import { describe, expect, it } from 'vitest';
 import { eventsOf, settled } from '../../../test-support/simulated-cluster.ts';
 
-// Cases from docs/internals/CASES.md that the tests for individual rules do not cover.
+// Failures known from other projects, which the tests for individual rules do not cover.
 
 describe('one process', () => {
   it('M18: one of two live nodes with the same id fails with duplicate-id, without affecting others', async () => {

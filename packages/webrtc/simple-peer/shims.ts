@@ -1,5 +1,6 @@
 // Replacements for the Node modules that simple-peer requires. Each provides only what simple-peer
-// uses when link.ts drives it, and they work the same in pages, workers and Node (ADR 3).
+// uses when link.ts drives it, and they work the same in pages, workers and Node.
+// See docs/internals/design/network-and-yjs.md.
 import { EventEmitter } from 'eventemitter3';
 
 /** `Buffer.from()` wraps each received `ArrayBuffer`. */

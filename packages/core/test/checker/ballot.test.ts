@@ -44,6 +44,7 @@ describe('a config', () => {
     ]);
   });
 
+  // The scenario is from etcd's simple_safety.txt and zero.txt.
   it.each([
     ['two more', votersOf('abcde'), 'one-at-a-time'],
     ['one for another', votersOf('abd'), 'one-at-a-time'],
@@ -66,6 +67,7 @@ describe('a config', () => {
 
 // One character per voter: yes, no or no response. The first yes is the candidate.
 describe('a tally', () => {
+  // The scenario is from etcd's TestLeaderElectionInOneRoundRPC and majority_vote.txt.
   it.each([
     ['y', 'won'],
     ['_y', 'open'],

@@ -106,6 +106,8 @@ describe('stickiness', () => {
 });
 
 describe('check-quorum', () => {
+  // The scenario is from etcd's TestLeaderStepdownWhenQuorumLost and hashicorp/raft's
+  // TestRaft_LeaderLeaseExpire.
   it.each([
     [2, [['n1'], ['n2']]],
     [3, [['n1'], ['n2', 'n3']]],
@@ -152,6 +154,7 @@ describe('check-quorum', () => {
     expect(sim.now - at).toBeLessThan(2400 + 3500 + 1500);
   });
 
+  // The scenario is from etcd's TestFreeStuckCandidateWithCheckQuorum.
   it('Q4, Q8: a node stuck at a higher epoch rejoins', async () => {
     const sim = await led({ vote: { preVote: false } });
     sim.net.partition([['n3'], ['n1', 'n2']]);

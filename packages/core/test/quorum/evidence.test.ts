@@ -104,6 +104,7 @@ describe('evidence', () => {
     ]);
   });
 
+  // The scenario is from raft-rs's test_election_with_priority_log.
   it('Q3: newer evidence beats rank and wins within a few rank steps', async () => {
     const known: Record<string, number> = { n1: 1, n2: 1, n3: 1 };
     const sim = knowing(known);

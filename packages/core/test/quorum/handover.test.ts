@@ -78,6 +78,7 @@ describe('transfer', () => {
     expect(await done).toBe('done');
   });
 
+  // The scenario is from etcd's TestLeaderTransferTimeout.
   it.each([
     ['is paused', (sim: Simulation) => sim.pause('n3')],
     ['is cut off', (sim: Simulation) => sim.net.partition([['n3'], ['n1', 'n2']])],

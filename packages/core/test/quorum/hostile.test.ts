@@ -281,6 +281,7 @@ describe('higher epochs', () => {
     return station;
   };
 
+  // The scenario is from etcd's TestAllServerStepdown.
   it.each([
     ['an ack', ack(beat(5), { epoch: 6 })],
     ['a heartbeat', beat(6)],

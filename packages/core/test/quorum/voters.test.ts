@@ -141,6 +141,7 @@ describe('changing the voters', () => {
     await sim.runUntil(() => votersOf(leader).includes(gone), { withinMs: 30_000 });
   });
 
+  // The scenario is from etcd's campaign_learner_must_vote.txt.
   it('Q9: a voter that missed its own promotion still votes', async () => {
     const sim = await led({ nodes: 4 });
     outcomeOf(sim.node('n1').voters.add('n4'));
@@ -206,6 +207,7 @@ describe('rejected changes', () => {
     expect(await settle(sim, sim.node('n2').voters.remove('n3'))).toBe('not-leader');
   });
 
+  // The scenario is from etcd's confchange_v1_remove_leader_stepdown.txt.
   it('Q9: leader-stays, never-empty: neither the leader nor the last voter can be removed', async () => {
     const sim = await led();
     expect(await settle(sim, sim.node('n1').voters.remove('n1'))).toBe('leader-stays');

@@ -1,4 +1,4 @@
-// How processes agree on who has a folder's lock (ADR 36). A claim is an empty directory named
+// How processes agree on who has a folder's lock (D40). A claim is an empty directory named
 // `SCOPE.PID.UUID.claim`. No name is used twice, so a process that is late in removing an abandoned
 // claim cannot remove its successor.
 import { createHash, randomUUID } from 'node:crypto';

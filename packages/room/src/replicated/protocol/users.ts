@@ -1,4 +1,4 @@
-// If a page has a `user`, its instance starts with a hash of that user (ADR 34). Ballots, calls and
+// If a page has a `user`, its instance starts with a hash of that user (D27). Ballots, calls and
 // relays all name an instance, so the server can check them against a login without a lookup table,
 // even weeks after the page has closed.
 import { shortHash } from '../base.ts';
