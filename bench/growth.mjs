@@ -3,7 +3,7 @@
 // with an unusual shape of data. A ratio that rises with the size is a cost that outgrows the work.
 
 /** The modules in growth/, each of which exports `run(options)`. */
-const MODULES = ['rooms', 'documents', 'devices', 'storage', 'tabs', 'keys'];
+const MODULES = ['rooms', 'documents', 'sockets', 'devices', 'storage', 'tabs', 'keys', 'hooks'];
 
 /** @param {import('./growth/ratios.mjs').Options} options */
 export async function run(options) {

@@ -70,7 +70,7 @@ async function run(part, options) {
 /** Benchmarks measure the built packages, which is what users run. */
 async function build() {
   if (!(await install())) throw new Error('The dependencies could not be installed.');
-  if (!(await compile('room', 'yjs'))) throw new Error('The packages do not compile.');
+  if (!(await compile('room', 'yjs', 'react'))) throw new Error('The packages do not compile.');
 }
 
 function printMachine(args) {
