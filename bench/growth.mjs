@@ -2,8 +2,8 @@
 // Prints what each feature costs beside its bare equivalent, at a usual size, at ten times that and
 // with an unusual shape of data. A ratio that rises with the size is a cost that outgrows the work.
 
-/** The modules in growth/, each of which exports `run(options)`. */
-const MODULES = ['rooms', 'documents', 'sockets', 'devices', 'storage', 'tabs', 'keys', 'hooks'];
+/** The modules in growth/, each of which exports `run(options)`. `hooks` adds a DOM, so it is last. */
+const MODULES = ['rooms', 'documents', 'sockets', 'devices', 'storage', 'tabs', 'hooks'];
 
 /** @param {import('./growth/ratios.mjs').Options} options */
 export async function run(options) {

@@ -1,18 +1,18 @@
 // @ts-check
 import { sharedSocket } from '@doyen/yjs';
+import { docs, setupWSConnection } from '@y/websocket-server/utils';
 import { WebSocket } from 'ws';
 import { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
-import { openSite } from '../tabs/site.mjs';
-import { overMemory } from './pair.mjs';
+import { listen, overMemory } from './pair.mjs';
 import { cpuMs, printRatios, sizesOf } from './ratios.mjs';
 
 /** @param {import('./ratios.mjs').Options} options */
 export async function run(options) {
   // Node 20 has no WebSocket of its own.
   Object.assign(globalThis, { WebSocket });
-  const [site, pair] = [await openSite(), await overMemory()];
-  const url = new URL(site.url('')).origin.replace('http', 'ws');
+  const [{ server, url }, pair] = [await listen(), await overMemory()];
+  server.on('connection', (socket, request) => setupWSConnection(socket, request));
   const classes = [pair.leader, pair.follower].map((node) => sharedSocket('y-websocket', { node }));
 
   const sizes = sizesOf(500, options);
@@ -28,7 +28,9 @@ export async function run(options) {
   await printRatios('`sharedSocket()`, against a WebSocket each', comparisons, options);
 
   await pair.close();
-  await site.close();
+  server.close();
+  // Their timers would keep the process alive.
+  for (const doc of docs.values()) doc.destroy();
 }
 
 /**

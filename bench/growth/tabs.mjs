@@ -1,4 +1,5 @@
 // @ts-check
+import { row, table } from '../statistics.mjs';
 import { launchBrowser } from '../tabs/browser.mjs';
 import { openSite } from '../tabs/site.mjs';
 import { datasets } from './data.mjs';
@@ -11,7 +12,7 @@ import { printRatios } from './ratios.mjs';
 /** @param {Options} options */
 export async function run(options) {
   const site = await openSite();
-  const browser = await launchBrowser();
+  const browser = await launchBrowser({ protocolTimeout: 180_000 });
   const openTab = () => browser.open(site.url('growth'), () => undefined);
 
   try {
@@ -21,6 +22,9 @@ export async function run(options) {
     await ask(follower, 'open');
     const title = 'Between two tabs of Chromium, against a BroadcastChannel';
     await printRatios(title, comparisons(browser, follower, options), options);
+
+    await browser.closeTabs();
+    await printKeys(browser, site.url('growth'), options);
   } finally {
     await browser.close();
     await site.close();
@@ -55,13 +59,32 @@ async function* comparisons(browser, follower, options) {
   }
 }
 
+/** @param {Browser} browser @param {string} url @param {Options} options */
+async function printKeys(browser, url, { isSmoke }) {
+  console.log('\n### Three tabs open keys of one `shared()`, against a key among the fewest\n');
+  table(['keys', 'seconds', 'CPU ms per key', 'ratio'], []);
+
+  let usualMs;
+  for (const count of isSmoke ? [2] : [10, 100, 200]) {
+    const tabs = await browser.openAll(url, { count: 3, report: () => undefined });
+    const [cpuBefore, startedAt] = [await browser.cpuMs(), performance.now()];
+    await Promise.all(tabs.map((tab) => ask(tab, 'openKeys', count)));
+
+    const seconds = (performance.now() - startedAt) / 1000;
+    const eachMs = ((await browser.cpuMs()) - cpuBefore) / count;
+    usualMs ??= eachMs;
+    row([count, seconds.toFixed(1), eachMs.toFixed(0), `${(eachMs / usualMs).toFixed(1)} ×`]);
+    await browser.closeTabs();
+  }
+}
+
 /**
  * Calls a method of `bench` in tabs/page/growth.mjs.
  *
  * @param {Tab} tab
  * @param {unknown[]} args
  */
-export function ask(tab, ...args) {
+function ask(tab, ...args) {
   /** @param {string} method @param {unknown[]} rest */
   const call = (method, ...rest) => Reflect.get(globalThis, 'bench')[method](...rest);
   return tab.evaluate(call, ...args);
