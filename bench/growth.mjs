@@ -2,7 +2,7 @@
 // Prints what each feature costs beside its bare equivalent, at a usual size, at ten times that and
 // with an unusual shape of data. A ratio that rises with the size is a cost that outgrows the work.
 
-/** The modules in growth/, each of which exports `run(options)`. `hooks` adds a DOM, so it is last. */
+/** The modules in growth/, which export `run(options)`. `hooks` adds a DOM, so it comes last. */
 const MODULES = ['rooms', 'documents', 'sockets', 'devices', 'storage', 'tabs', 'hooks'];
 
 /** @param {import('./growth/ratios.mjs').Options} options */
