@@ -148,6 +148,11 @@ class Share implements MemoryShare {
     this.#budget.onGrowth(this.bytes);
   }
 
+  add(bytes: number): void {
+    this.#addedBytes += bytes;
+    this.#budget.onGrowth(bytes);
+  }
+
   admits(json: string): boolean {
     const bytes = footprintOfText(json);
     // While its action runs, an input is in memory both as the action's copy and in the value.
@@ -195,10 +200,9 @@ class Share implements MemoryShare {
 
     const bytes = footprintOfText(entry);
     this.#writingBytes = bytes;
-    this.#addedBytes += bytes;
     // An entry has an input twice: in the log, and in the value.
     this.#admitted.bytes = Math.max(0, this.#admittedBytes - bytes / 2);
-    this.#budget.onGrowth(bytes);
+    this.add(bytes);
   }
 
   #weigh(): void {
@@ -210,8 +214,8 @@ class Share implements MemoryShare {
 /** What open rooms may hold. The rest is for the application, and for parsing and running calls. */
 const MAX_HEAP_SHARE = 0.5;
 const MAX_PEAK_HEAP_SHARE = 0.75;
-/** An empty room's node, with a few sockets. */
-const ROOM_BYTES = 128 * 1024;
+/** An empty room's node. */
+const ROOM_BYTES = 64 * 1024;
 const MIN_UNWEIGHED_BYTES = 2 * 1024 * 1024;
 const RUNNING_MS = 5000;
 const REMEMBER_MS = 60_000;

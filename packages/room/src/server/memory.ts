@@ -19,9 +19,13 @@ export interface MemoryShare {
   watch(store: Required<Store>): Required<Store>;
   /** The room has loaded, so `weigh()` works. */
   onLoaded(): void;
+  /** The room has gained something that `weigh()` includes, and that is not saved. */
+  add(bytes: number): void;
   /** Whether there is room to parse and run a visitor's message. If not, it is sent again. */
   admits(json: string): boolean;
   release(): void;
 }
 
+/** A page's socket, and what the room's node keeps about it. */
+export const VISITOR_BYTES = 64 * 1024;
 export const OUT_OF_MEMORY = 'out-of-memory';

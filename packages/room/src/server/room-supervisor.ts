@@ -5,7 +5,7 @@ import { JournalDeadline } from '../replicated/runtime/journal-deadline.ts';
 import { DELETED, RESTARTING } from '../transport/room-protocol.ts';
 import { ChangeReporter } from './changes.ts';
 import { joinAsMember, type Member, type MemberListener } from './member.ts';
-import { type MemoryRequest, type MemoryShare, OUT_OF_MEMORY } from './memory.ts';
+import { type MemoryRequest, type MemoryShare, OUT_OF_MEMORY, VISITOR_BYTES } from './memory.ts';
 import { NO_ROOM, reporterOf } from './options.ts';
 import { type AcquireRoom, NO_QUEUES, type Ownership, withStorageLimits } from './ownership.ts';
 import type { RoomScheduler } from './scheduler.ts';
@@ -265,6 +265,7 @@ export class RoomSupervisor {
       visitor.close(CLOSE.expired, 'another instance has the room');
     } else if (!visitor.isClosed) {
       this.#member.accept(visitor);
+      this.#memory?.add(VISITOR_BYTES);
     }
     // The new visitor needs time to join the node, so an earlier wait starts over.
     this.#endVacancy();
@@ -298,7 +299,7 @@ export class RoomSupervisor {
       this.#memory = this.#reserveMemory?.({
         roomId,
         principal,
-        weigh: () => this.#member?.weigh() ?? 0,
+        weigh: () => (this.#member?.weigh() ?? 0) + VISITOR_BYTES * this.#visitors.size,
         onEvicted: (error) => {
           this.#report(error);
           void this.#stop(NO_MEMORY, CLOSING_MS);

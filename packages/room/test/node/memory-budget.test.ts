@@ -58,6 +58,14 @@ test('D52: a room that has shrunk is not closed for its old size', async () => {
   expect(evicted).toEqual([]);
 });
 
+test('D52: a room that grows without saving, as by its sockets, is closed too', async () => {
+  const { open, evicted } = createProcess();
+  const { room, share } = await open('crowded', 1);
+  room.size += 60;
+  share.add(60 * MiB);
+  expect(evicted).toEqual(['crowded']);
+});
+
 test('D52: small writes rarely weigh a room', async () => {
   const { room, journal } = await createProcess().open('room', 10);
   for (const at of range(1000)) await journal.append(JSON.stringify({ at }));
