@@ -111,3 +111,74 @@ test('a guest is told to wait while the host is suspended', async ({ profiles, d
   await expect(players(guest)).toHaveText(['Ada', 'Bob']);
   await Promise.all([host.close(), guest.close()]);
 });
+
+test('everyone who opens the same link gets a seat', async ({ profiles, demo, room }) => {
+  const ada = await profiles.newPage();
+  await ada.goto(`http://localhost:${demo.port}/poker.html#${room}`);
+  await submit(ada, 'Your name', '   ');
+  await expect(ada.getByText('Your name cannot be blank.')).toBeVisible();
+  await submit(ada, 'Your name', 'Ada');
+  expect(await ada.getByLabel('Invitation link').inputValue()).toContain(`/poker.html#${room}`);
+
+  const link = String(await ada.getByRole('link', { name: 'Add a player' }).getAttribute('href'));
+  const [bob, cy] = [await ada.context().newPage(), await ada.context().newPage()];
+  await bob.goto(link);
+  await submit(bob, 'Your name', 'Bob');
+  await cy.goto(link);
+  await submit(cy, 'Your name', 'Cy');
+  const di = await profiles.newPage();
+  await di.goto(bob.url());
+  await submit(di, 'Your name', 'Di');
+
+  await bob.reload();
+  await expect(bob.locator('.players li', { hasText: 'you' })).toContainText('Bob');
+  await expect(players(ada)).toHaveText(['Ada', 'Bob', 'Cy', 'Di']);
+  await profiles.close();
+});
+
+test('a double click is one action', async ({ profiles, demo, room }) => {
+  const [ada, bob] = [await profiles.newPage(), await profiles.newPage()];
+  const clickTwice = (name: string | RegExp) =>
+    ada.getByRole('button', { name }).first().dblclick({ delay: 30 });
+  await ada.goto(`http://localhost:${demo.port}/poker.html#${room}`);
+  await ada.getByLabel('Your name').fill('Ada');
+  await clickTwice('Take a seat');
+  await bob.goto(ada.url());
+  await submit(bob, 'Your name', 'Bob');
+
+  await clickTwice('Start voting');
+  await click(bob, '5');
+  await expect(ada.getByRole('img', { name: 'Voted' })).toBeVisible();
+  await clickTwice('Reveal cards');
+  await clickTwice(/^Remove: Export/);
+  await clickTwice('Go offline');
+  await click(ada, 'Go back online');
+  await saved(ada);
+  await expect(bob.locator('.stories .title')).toHaveText([/passkey/, /Search/]);
+  await expect(bob.locator('.players .up')).toHaveText(['5']);
+  await profiles.close();
+});
+
+test('an estimate from an earlier round does not show in a new one', async ({
+  profiles,
+  demo,
+  room,
+}) => {
+  const [ada, bob] = [await profiles.newPage(), await profiles.newPage()];
+  await ada.goto(`http://localhost:${demo.port}/poker.html#${room}`);
+  await submit(ada, 'Your name', 'Ada');
+  await bob.goto(ada.url());
+  await submit(bob, 'Your name', 'Bob');
+  for (const name of ['Start voting', '5', 'Reveal cards']) await click(bob, name);
+  await saved(bob);
+
+  await click(bob, 'Go offline');
+  await click(bob, 'Accept 5 points');
+  await click(ada, 'Vote again');
+  await click(bob, 'Go back online');
+  await expect(bob.getByRole('alert')).toContainText(
+    'are voting on "Sign in with a passkey" again',
+  );
+  for (const page of [ada, bob]) await expect(page.getByText('0 points so far')).toBeVisible();
+  await profiles.close();
+});

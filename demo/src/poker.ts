@@ -3,7 +3,7 @@ import { mount } from '../../examples/poker/main.tsx';
 import { nameIn, socketUrl } from './address.ts';
 import { byId, html } from './view/element.ts';
 import { explain } from './view/explain.ts';
-import { inviteAsNewPlayer } from './view/masthead.ts';
+import { invitationLink, inviteAsNewPlayer } from './view/masthead.ts';
 
 await site.start();
 
@@ -13,12 +13,10 @@ inviteAsNewPlayer();
 addEventListener('hashchange', () => location.reload());
 
 try {
-  mount(
-    byId('poker'),
-    // The demo's rooms are public, so that anyone on the network can join by name.
-    { cluster: `poker-${nameIn(url)}`, secret: 'none', signaling: socketUrl(url, 'v1') },
-    showFailure,
-  );
+  // The demo's rooms are public, so that anyone on the network can join by name.
+  const room = { cluster: `poker-${nameIn(url)}`, secret: 'none', signaling: socketUrl(url, 'v1') };
+  const invitation = await invitationLink();
+  mount(byId('poker'), { ...room, ...(invitation && { invitation }) }, showFailure);
 } catch (error) {
   showFailure(error);
 }

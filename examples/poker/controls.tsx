@@ -4,6 +4,7 @@ import { useLeader } from '@doyen/react';
 import type { DoyenNode } from '@doyen/room';
 import { type ReactNode, useEffect, useState } from 'react';
 import { network } from '../seats/offline-switch.ts';
+import { usePress } from './use-press.ts';
 
 interface ControlsProps {
   node: DoyenNode;
@@ -16,6 +17,7 @@ interface ControlsProps {
 
 export function Controls({ node, hint, self = 'This tab', onClose = close }: ControlsProps) {
   const host = useLeader(node);
+  const press = usePress();
   const [isOffline, setOffline] = useState(network.isOffline);
   useEffect(() => obey(node, onClose), [node, onClose]);
   const toggle = () => {
@@ -41,18 +43,18 @@ export function Controls({ node, hint, self = 'This tab', onClose = close }: Con
           type="button"
           className="button small danger"
           disabled={!host || isOffline}
-          onClick={closeHost}
+          {...press(closeHost)}
         >
           Close the host
         </button>
-        <button type="button" className="button small" onClick={toggle}>
+        <button type="button" className="button small" {...press(toggle)}>
           {isOffline ? 'Go back online' : 'Go offline'}
         </button>
         <button
           type="button"
           className="button small"
           disabled={isOffline}
-          onClick={reloadEveryone}
+          {...press(reloadEveryone)}
         >
           Reload everyone
         </button>

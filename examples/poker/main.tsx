@@ -4,6 +4,7 @@ import { createRoot } from 'react-dom/client';
 import { withOfflineSwitch } from '../seats/offline-switch.ts';
 import { App } from './app.tsx';
 import { UnlessClosed } from './controls.tsx';
+import { player } from './player.ts';
 import './poker.css';
 
 /**
@@ -12,14 +13,13 @@ import './poker.css';
  */
 export function mount(
   element: Element,
-  room: { cluster: string; secret: string; signaling: string },
+  room: { cluster: string; secret: string; signaling: string; invitation?: string },
   onUncaughtError: (error: unknown) => void,
 ): void {
-  const user = new URLSearchParams(location.search).get('player');
   createRoot(element, { onUncaughtError }).render(
     <StrictMode>
       <UnlessClosed>
-        <App {...room} {...(user && { user })} wrapTransport={withOfflineSwitch} />
+        <App {...room} {...(player && { user: player })} wrapTransport={withOfflineSwitch} />
       </UnlessClosed>
     </StrictMode>,
   );

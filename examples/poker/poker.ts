@@ -82,12 +82,19 @@ const definition = defineRoom({
     reveal(poker, round: string) {
       if (poker.round?.id === round) poker.round.isRevealed = true;
     },
-    accept(poker, { story, points }: { story: string; points: number }, call) {
+    accept(
+      poker,
+      { story, round, points }: { story: string; round: string; points: number },
+      call,
+    ) {
       const accepted = storyOf(poker, story);
-      if (call.isReplay && (accepted.estimate ?? points) !== points)
+      const isOver = poker.round?.id !== round;
+      if (isOver && poker.round?.story === story)
+        throw new Error(`The others are voting on "${accepted.title}" again.`);
+      if ((isOver || call.isReplay) && (accepted.estimate ?? points) !== points)
         throw new Error(`The others have estimated "${accepted.title}" differently.`);
       accepted.estimate = points;
-      if (poker.round?.story === story && poker.round.isRevealed) poker.round = null;
+      if (!isOver) poker.round = null;
     },
   },
 });

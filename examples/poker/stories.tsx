@@ -1,7 +1,14 @@
 import type { Poker } from './table.tsx';
 import { TextForm } from './text-form.tsx';
+import { usePress } from './use-press.ts';
 
-export function Stories({ preview: { stories, round }, actions }: Poker) {
+export function Stories({ preview, actions }: Poker) {
+  const press = usePress();
+  const { round } = preview;
+  // After a merge, one side can have accepted an estimate while the other has voted again.
+  const stories = preview.stories.map((story) =>
+    story.id === round?.story ? { ...story, estimate: null } : story,
+  );
   const total = stories.reduce((sum, { estimate }) => sum + (estimate ?? 0), 0);
   return (
     <section className="card stories" aria-labelledby="stories-title">
@@ -17,14 +24,14 @@ export function Stories({ preview: { stories, round }, actions }: Poker) {
               type="button"
               aria-label={`Move to the top: ${title}`}
               disabled={index === 0}
-              onClick={() => actions.moveToTop(id)}
+              {...press(() => actions.moveToTop(id))}
             >
               ↑
             </button>
             <button
               type="button"
               aria-label={`Remove: ${title}`}
-              onClick={() => actions.remove(id)}
+              {...press(() => actions.remove(id))}
             >
               ×
             </button>

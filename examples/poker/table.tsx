@@ -1,5 +1,6 @@
 import { type RoomSnapshot, useNow } from '@doyen/react/room';
 import { DECK, type PokerRoom, ROUND_MS, type Round } from './poker.ts';
+import { usePress } from './use-press.ts';
 
 export type Poker = RoomSnapshot<PokerRoom>;
 
@@ -70,9 +71,10 @@ function Players({ preview: { players, round }, online, user, isReady }: Poker) 
 }
 
 function Moves({ preview: { round }, actions, story }: Poker & { story: string }) {
+  const press = usePress();
   if (round && !round.isRevealed) {
     return (
-      <button type="button" className="button gold" onClick={() => actions.reveal(round.id)}>
+      <button type="button" className="button gold" {...press(() => actions.reveal(round.id))}>
         Reveal cards
       </button>
     );
@@ -84,7 +86,7 @@ function Moves({ preview: { round }, actions, story }: Poker & { story: string }
         <button
           type="button"
           className="button gold"
-          onClick={() => actions.accept({ story, points })}
+          {...press(() => actions.accept({ story, round: round.id, points }))}
         >
           Accept {points} {points === 1 ? 'point' : 'points'}
         </button>
@@ -92,7 +94,7 @@ function Moves({ preview: { round }, actions, story }: Poker & { story: string }
       <button
         type="button"
         className={points ? 'button' : 'button gold'}
-        onClick={() => actions.start({ story, after: round?.id ?? null })}
+        {...press(() => actions.start({ story, after: round?.id ?? null }))}
       >
         {round ? 'Vote again' : 'Start voting'}
       </button>

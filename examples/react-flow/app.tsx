@@ -1,12 +1,14 @@
 import { useRoom, useRoomUnreachable } from '@doyen/react/room';
 import { ReactFlowProvider } from '@xyflow/react';
-import { useRef, useState } from 'react';
+import { useState } from 'react';
 import { Controls } from '../poker/controls.tsx';
+import { Invitation } from '../poker/invitation.tsx';
 import { joinBoard } from './board.ts';
 import { Canvas } from './canvas.tsx';
 import type { Options } from './model.ts';
 import { People } from './people.tsx';
 import { loadName } from './saved-name.ts';
+import { watchUndone } from './undone.ts';
 import type { Board } from './use-flow.ts';
 
 export type AppProps = Omit<Options, 'cluster'> & { name: string; invitation?: string };
@@ -28,7 +30,12 @@ export function App(props: AppProps) {
 }
 
 function OpenBoard({ name, invitation, onClose, ...settings }: AppProps & { onClose: () => void }) {
-  const board = useRoom('board', (options) => joinBoard({ ...settings, ...options }, name));
+  const [undone, setUndone] = useState<string[]>([]);
+  const board = useRoom('board', async (options) => {
+    const room = await joinBoard({ ...settings, ...options }, name);
+    watchUndone(room, (message) => setUndone((all) => [...all, message]));
+    return room;
+  });
   if (!board?.preview.isSeeded) return <Waiting board={board} />;
   return (
     <>
@@ -37,9 +44,7 @@ function OpenBoard({ name, invitation, onClose, ...settings }: AppProps & { onCl
           <People board={board} />
           <Status {...board} />
         </header>
-        <p className="error" role="alert">
-          {board.error?.message}
-        </p>
+        <Problems error={board.error} undone={undone} onDismiss={() => setUndone([])} />
         <ReactFlowProvider>
           <Canvas board={board} />
         </ReactFlowProvider>
@@ -50,8 +55,40 @@ function OpenBoard({ name, invitation, onClose, ...settings }: AppProps & { onCl
         hint="The board survives all three."
         onClose={onClose}
       />
-      {invitation && <Invitation link={invitation} />}
+      {invitation && (
+        <Invitation
+          link={invitation}
+          hint="Anyone with this link can edit. No server stores the board."
+        />
+      )}
     </>
+  );
+}
+
+interface ProblemsProps {
+  error: (Error & { code?: string }) | undefined;
+  undone: readonly string[];
+  onDismiss: () => void;
+}
+
+function Problems({ error, undone, onDismiss }: ProblemsProps) {
+  const [dismissed, setDismissed] = useState<Error>();
+  // `watchUndone()` describes a conflict, and knows whether it has lost anything.
+  const isShown = error && error !== dismissed && error.code !== 'conflict';
+  const text = [...new Set(isShown ? [...undone, error.message] : undone)].join(' ');
+  const dismiss = () => {
+    setDismissed(error);
+    onDismiss();
+  };
+  return (
+    <div className="problems">
+      <p className="error" role="alert">
+        {text}
+      </p>
+      <button type="button" className="button small" hidden={!text} onClick={dismiss}>
+        Dismiss
+      </button>
+    </div>
   );
 }
 
@@ -100,26 +137,4 @@ function Status({ status, pending, preview }: Board) {
 function count(items: object, noun: string): string {
   const { length } = Object.keys(items);
   return `${length} ${noun}${length === 1 ? '' : 's'}`;
-}
-
-function Invitation({ link }: { link: string }) {
-  const input = useRef<HTMLInputElement>(null);
-  const [isCopied, setCopied] = useState(false);
-  const copy = () => {
-    input.current?.select();
-    // `navigator.clipboard` is unavailable on plain HTTP, which other devices use.
-    setCopied(document.execCommand('copy'));
-  };
-  return (
-    <section className="card invite" aria-labelledby="invite-title">
-      <h2 id="invite-title">Invite someone</h2>
-      <p>
-        <input ref={input} aria-label="Invitation link" readOnly value={link} />
-        <button type="button" className="button small" onClick={copy}>
-          {isCopied ? 'Copied' : 'Copy'}
-        </button>
-      </p>
-      <p className="quiet">Anyone with this link can edit. No server stores the board.</p>
-    </section>
-  );
 }

@@ -1,26 +1,44 @@
 import { defineRoom } from '@doyen/room';
-import type { Card, Content, Edge, Positions, State } from './model.ts';
+import type { Card, Content, Edge, Positions, Rename, State } from './model.ts';
 
 const initial: State = { isSeeded: false, cards: {}, edges: {} }; // each keyed by id
 
 export const definition = defineRoom({
   initial,
-  overwrite: ['seed', 'rename', 'move', 'connect', 'remove'],
+  // These decide for themselves what a merge keeps. `remove` conflicts with work that it has not seen.
+  overwrite: ['seed', 'rename', 'move', 'connect'],
   actions: {
     seed(draft, content: Content) {
       if (!draft.isSeeded) Object.assign(draft, content, { isSeeded: true });
     },
-    add({ cards }, card: Card, call) {
-      cards[call.id] = card;
+    add({ cards }, { title, position: { x, y } }: Card, call) {
+      // Two people who are apart pick the same free spot.
+      const column = Object.values(cards).filter((card) => Math.abs(card.position.x - x) < 180);
+      while (column.some((card) => Math.abs(card.position.y - y) < 60)) y += 72;
+      cards[call.id] = { title, position: { x, y } };
     },
-    rename({ cards }, { id, title }: { id: string; title: string }) {
-      if (cards[id]) cards[id].title = title;
+    rename({ cards }, { id, title, was }: Rename, { firstRunAt: at, from, isReplay }) {
+      const card = cards[id];
+      if (!card) throw new Error(`Your title “${title}” was undone, because its card is gone.`);
+      if (card.title === title) return;
+
+      // A call that waited out a short outage is not a replay, but it has missed a change too.
+      const isLate = isReplay ? at < (card.renamed?.at ?? 0) : card.title !== (was ?? card.title);
+      if (isLate) throw new Error(`Your title “${title}” was replaced by “${card.title}”.`);
+      card.renamed = { at, by: from.user, was: was ?? card.title };
+      card.title = title;
     },
-    move({ cards }, positions: Positions) {
-      for (const [id, to] of Object.entries(positions)) if (cards[id]) cards[id].position = to;
+    move({ cards }, positions: Positions, { firstRunAt: movedAt }) {
+      for (const [id, position] of Object.entries(positions)) {
+        const card = cards[id];
+        if (card && movedAt >= (card.movedAt ?? 0)) Object.assign(card, { position, movedAt });
+      }
     },
     connect({ cards, edges }, { source, target }: Edge) {
-      if (cards[source] && cards[target]) edges[`${source}>${target}`] = { source, target };
+      if (source === target) throw new Error('A card cannot point to itself.');
+      if (!cards[source] || !cards[target])
+        throw new Error('Your arrow was undone, because one of its cards is gone.');
+      edges[`${source}>${target}`] = { source, target };
     },
     remove({ cards, edges }, ids: string[]) {
       for (const id of ids) delete cards[id];

@@ -1,9 +1,10 @@
 /// <reference types="vite/client" />
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
+import { player } from '../poker/player.ts';
 import { withOfflineSwitch } from '../seats/offline-switch.ts';
 import { App, type AppProps } from './app.tsx';
-import { loadName, player, saveName } from './saved-name.ts';
+import { loadName, saveName } from './saved-name.ts';
 import '@xyflow/react/style.css';
 import './board.css';
 

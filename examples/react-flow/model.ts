@@ -1,7 +1,15 @@
 import type { RoomOptions } from '@doyen/room';
 
 export type Point = { x: number; y: number };
-export type Card = { title: string; position: Point };
+export type Card = {
+  title: string;
+  position: Point;
+  /** The latest rename, and the title that its author saw. */
+  renamed?: { at: number; by: string; was: string };
+  movedAt?: number;
+};
+/** `was` is the title that the caller sees. */
+export type Rename = { id: string; title: string; was?: string };
 export type Edge = { source: string; target: string };
 /** By card id. */
 export type Positions = Record<string, Point>;

@@ -57,6 +57,7 @@ export function People({ board }: { board: Board }) {
         <span className="dot" />
         <input
           aria-label="Your name"
+          placeholder="Anonymous"
           maxLength={MAX_NAME_LENGTH}
           value={name}
           onChange={({ target }) => rename(target.value)}

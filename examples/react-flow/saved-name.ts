@@ -1,5 +1,4 @@
-/** With `?player=`, a page has its own user, name and saved copy, like another device. */
-export const player = new URLSearchParams(location.search).get('player');
+import { player } from '../poker/player.ts';
 
 const KEY = `board-name/${player ?? ''}`;
 

@@ -73,6 +73,7 @@ export function useFlow(board: Board, hasViewers: boolean): ReactFlowProps {
     edges,
     onNodesChange: onChange,
     onEdgesChange: onChange,
+    isValidConnection: ({ source, target }) => source !== target,
     onConnect: ({ source, target }) => actions.connect({ source, target }),
     onDelete: ({ nodes, edges }) => actions.remove([...nodes, ...edges].map(({ id }) => id)),
     onPointerMove: ({ clientX: x, clientY: y }) =>

@@ -1,3 +1,4 @@
+import { site } from '#site';
 import { byId } from './element.ts';
 
 /** Makes "Open another tab" open this room. */
@@ -12,8 +13,15 @@ export function nameLinks(): void {
 export function inviteAsNewPlayer(): void {
   const invitation = byId<HTMLAnchorElement>('another-tab');
   invitation.href = location.href;
-  const renew = () => {
-    invitation.search = `?player=${Math.random().toString(36).slice(2, 10)}`;
-  };
-  for (const type of ['pointerdown', 'click']) invitation.addEventListener(type, renew);
+  invitation.search = '?player';
+}
+
+/** Returns this page's address for other devices, or `undefined` if they cannot join. */
+export async function invitationLink(): Promise<string | undefined> {
+  if (!site.linkForOthers) return undefined;
+
+  // If the server has gone, a saved room should still open.
+  const link = new URL(await site.linkForOthers().catch(() => location.href));
+  link.search = '';
+  return link.href;
 }
