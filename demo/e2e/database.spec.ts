@@ -58,3 +58,46 @@ test('the database page is accessible and fits a phone', async ({ databases }) =
   await page.setViewportSize({ width: 390, height: 844 });
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
 });
+
+test('edits of two fields in two tabs both stay, and a bad quantity is refused', async ({
+  databases,
+}) => {
+  const [first, second] = [await databases.open(), await databases.open()];
+  const type = async ({ page }: typeof first, name: string, text: string) => {
+    await page.getByLabel(name, { exact: true }).fill(text);
+    await page.keyboard.press('Enter');
+  };
+  await first.page.getByRole('button', { name: 'Add a row' }).dblclick();
+  await expect.poll(() => first.items()).toHaveLength(4);
+  await first.page.getByRole('button', { name: 'Remove' }).first().dblclick({ delay: 100 });
+
+  await type(first, 'Item', 'Milk');
+  await expect.poll(() => second.items()).toEqual(['Milk', '1']);
+  await type(second, 'Item', 'Oat milk');
+  await expect.poll(() => first.items()).toEqual(['Oat milk', '1']);
+  await type(first, 'Quantity', '2');
+  await expect.poll(() => second.items()).toEqual(['Oat milk', '2']);
+
+  for (const amount of ['-5', '1.5', '1e30', '']) {
+    await type(first, 'Quantity', amount);
+    await expect.poll(() => first.items()).toEqual(['Oat milk', '2']);
+    await expect(first.page.locator('#item-error')).toContainText('whole number from 0 to 999');
+  }
+});
+
+test('two tabs that insert at once leave no duplicates, and a reload says that it is loading', async ({
+  databases,
+}) => {
+  const [first, second] = [await databases.open(), await databases.open()];
+  await first.insertHalf();
+  await second.insert.click();
+  for (const tab of [first, second]) await expect(tab.insert).toBeEnabled();
+  await expect(second.page.locator('#call-error')).toContainText('already inserting');
+  await expect(second.tally).toHaveText('200 rows, no duplicates');
+
+  await first.page.close();
+  await second.page.route('**/*.wasm', () => undefined);
+  await second.page.reload();
+  await expect(second.page.locator('#verdict')).toContainText('Connecting');
+  await expect(second.tally).toHaveText('Loading…');
+});

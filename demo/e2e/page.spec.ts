@@ -1,6 +1,7 @@
 import { networkInterfaces } from 'node:os';
 import { chromium } from '@playwright/test';
 import { chromiumOptions } from '../../test-support/browsers/chromium-options.mjs';
+import { startDemo } from '../server.mjs';
 import { expectAccessible } from './accessibility.ts';
 import { agree, expect, split, test } from './tabs.ts';
 
@@ -126,4 +127,40 @@ test('a tab reports a signaling outage, leads alone, and merges with the others 
   demo.startSignaling();
   await agree([first, await tabs.open()]);
   await expect(first.page.locator('#problem')).toBeEmpty();
+});
+
+test('a crashed tab that joins again is behind the other one, and keeps the keyboard focus', async ({
+  tabs,
+}) => {
+  const query = '?peers=1&picture=small&tile=128&iterations=20';
+  const all = [await tabs.open({ query }), await tabs.open({ query })];
+  const leads = () => Promise.all(all.map((tab) => tab.isLeader()));
+  for (const tab of all) await expect.poll(() => tab.members()).toHaveLength(4);
+  await expect.poll(leads).toContain(true);
+  const { leader, others } = await split(all);
+
+  const { page } = leader;
+  await page.getByRole('button', { name: 'Crash', exact: true }).press('Enter');
+  await expect(page.getByRole('button', { name: 'Join again' })).toBeFocused();
+  await page.keyboard.press('Enter');
+  await expect(page.getByRole('button', { name: 'Join again' })).toBeHidden();
+  await expect(page.locator('button:focus, a:focus')).toHaveCount(1);
+
+  await expect.poll(() => others[0]?.isLeader()).toBe(true);
+  // Tabs rank by their ids.
+  expect((await leader.id()) > String(await others[0]?.id())).toBe(true);
+});
+
+test('the page stops reporting its server once that is back', async ({ context }) => {
+  let demo = await startDemo({ port: 0 });
+  const page = await context.newPage();
+  await page.goto(`http://localhost:${demo.port}/picture.html?peers=0&picture=small&iterations=20`);
+  await expect(page.locator('#verdict')).toContainText('This tab leads');
+  await demo.close();
+  await expect(page.locator('#problem')).toContainText('not responding');
+
+  demo = await startDemo({ port: demo.port });
+  await expect(page.locator('#problem'))
+    .toBeEmpty()
+    .finally(() => demo.close());
 });

@@ -119,6 +119,35 @@ test('a second tab shares the socket, and takes it when the first closes', async
   await expect(second.locator('#others')).toBeHidden();
 });
 
+test('a second tab has its own names, and states the real wait for each hang in a row', async ({
+  page,
+  context,
+  server: { demo },
+}) => {
+  const hang = async (tab: Page, seconds: number) => {
+    await tab.getByRole('button', { name: 'Hang leader' }).click();
+    await expect(tab.locator('#detail')).toContainText(`The others wait ${seconds} s`);
+    await expect(tab.locator('#headline')).toContainText('took over');
+    const took = /in ([\d.]+) s/.exec(String(await tab.locator('#headline').textContent()));
+    expect(Number(took?.[1])).toBeGreaterThan(seconds - 1);
+  };
+  await page.goto(`http://localhost:${demo.port}/`);
+  await expectHealthy(demo, page);
+  await hang(page, 3);
+
+  const second = await context.newPage();
+  await second.goto(page.url());
+  await expect(page.locator('#other-members li')).toHaveText([/Kai/, /Liv/, /Max/]);
+  await hang(second, 6);
+  await hang(second, 12);
+  await expect(second.getByRole('button', { name: 'Crash leader' })).toBeEnabled();
+
+  // Another browser restarts the server, which expires the cursors.
+  await fetch(`http://localhost:${demo.port}/feed/restart`, { method: 'POST' });
+  await expect(second.locator('#headline')).toHaveText('The server is restarting…');
+  await expect(second.locator('#headline')).toContainText('leads, and holds the only socket');
+});
+
 test('on plain HTTP, rapid clicks leave three members and one socket', async ({
   page,
   server: { demo },

@@ -12,10 +12,14 @@ export interface Address {
   readonly picture: Picture;
   /** How many peers the page starts with. */
   readonly peers: number;
+  /** Says which settings were out of range, if any. */
+  readonly mistake: string | null;
 }
 
 /** With the tab, they make three members, so a majority survives a crash. */
 const DEFAULT_PEERS = 2;
+/** Each peer keeps a CPU core busy. */
+export const MAX_PEERS = 6;
 
 /** Takes one tab a few seconds, which is long enough to test a failover. */
 const SMALL_PICTURE: Picture = { ...LARGE_PICTURE, width: 256, height: 192, tileSize: 32 };
@@ -26,12 +30,22 @@ const SMALL_PICTURE: Picture = { ...LARGE_PICTURE, width: 256, height: 192, tile
  */
 export function readAddress(url: URL): Address {
   const secret = secretIn(url);
+  const { searchParams } = url;
+  const preset = searchParams.get('picture') === 'small' ? SMALL_PICTURE : LARGE_PICTURE;
+  const picture = pictureOf(searchParams, preset);
+  const peers = Number(/^\d+$/.exec(searchParams.get('peers') ?? `${DEFAULT_PEERS}`)?.[0]);
+
+  const mistakes = [
+    !picture && 'The picture’s settings in the address are out of range, so they were ignored.',
+    !(peers <= MAX_PEERS) && `The address can ask for 0 to ${MAX_PEERS} peers.`,
+  ];
   return {
     cluster: secret === null ? nameIn(url) : 'private',
     secret,
     signaling: socketUrl(url, 'v1'),
-    picture: pictureOf(url.searchParams),
-    peers: Number(/^\d+$/.exec(url.searchParams.get('peers') ?? '')?.[0] ?? DEFAULT_PEERS),
+    picture: picture ?? preset,
+    peers: Number.isNaN(peers) ? DEFAULT_PEERS : peers,
+    mistake: mistakes.filter(Boolean).join(' ') || null,
   };
 }
 
@@ -56,8 +70,7 @@ export function socketUrl({ protocol, host }: URL, path: string): string {
   return `${protocol === 'https:' ? 'wss' : 'ws'}://${host}/${path}`;
 }
 
-function pictureOf(parameters: URLSearchParams): Picture {
-  const preset = parameters.get('picture') === 'small' ? SMALL_PICTURE : LARGE_PICTURE;
+function pictureOf(parameters: URLSearchParams, preset: Picture): Picture | null {
   const number = (name: string, otherwise: number) => Number(parameters.get(name) ?? otherwise);
   const wanted = {
     ...preset,
@@ -66,5 +79,5 @@ function pictureOf(parameters: URLSearchParams): Picture {
     tileSize: number('tile', preset.tileSize),
     iterations: number('iterations', preset.iterations),
   };
-  return parsePicture(wanted) ?? preset;
+  return parsePicture(wanted);
 }

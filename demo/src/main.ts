@@ -5,6 +5,7 @@ import { type Progress, progressOf } from './computation/progress.ts';
 import { networkProblem } from './network-probe.ts';
 import { Page } from './page.ts';
 import { Tab } from './tab.ts';
+import { ignoreDoubleClicks } from './view/double-click.ts';
 import { explain } from './view/explain.ts';
 import { offerPrivateRoom, showRoomLink } from './view/private-room.ts';
 
@@ -17,12 +18,17 @@ declare global {
 await site.start();
 
 let tab: Tab | null = null;
+/** A second press of “Join again” would otherwise start a second node. */
+let isJoining = false;
 const page = new Page({ joinAgain: () => void join() });
+ignoreDoubleClicks();
 if (site.linkForOthers) offerPrivateRoom();
 
 globalThis.doyenDemo = { progress: () => progressOf(tab?.computation.job) };
 
 async function join(): Promise<void> {
+  if (isJoining) return;
+  isJoining = true;
   const old = tab;
   tab = null;
   await old?.node.leave();
@@ -35,6 +41,7 @@ async function join(): Promise<void> {
   } catch (error) {
     page.showFailure(explain(error));
   }
+  isJoining = false;
 }
 
 addEventListener('hashchange', () => location.reload());

@@ -35,7 +35,7 @@ export class Page {
   #unmountDevtools: (() => void) | undefined;
   #tab: Tab | null = null;
   #problem: string | null = null;
-  readonly #drawing = new Drawing(() => this.#draw());
+  readonly #drawing = new Drawing(() => keepFocus(() => this.#draw()));
 
   constructor(actions: PageActions) {
     this.#actions = actions;
@@ -97,7 +97,10 @@ export class Page {
     const isOnlyTab = cluster.members.every(
       ({ id, isSelf }) => isSelf || peers.some((peer) => peer.id === id),
     );
-    setText(byId('problem'), this.#problem ?? (isOnlyTab ? tab.problem : null) ?? '');
+    setText(
+      byId('problem'),
+      this.#problem ?? (isOnlyTab ? tab.problem : null) ?? tab.address.mistake ?? '',
+    );
     drawState({
       condition,
       state: node.state,
@@ -146,6 +149,19 @@ export class Page {
       this.#actions.joinAgain();
     }
   }
+}
+
+/** A button that `draw` disables, hides or removes would drop the keyboard focus to the body. */
+function keepFocus(draw: () => void): void {
+  const focused = document.activeElement;
+  draw();
+
+  const isUsable = (element: Element) =>
+    element.isConnected && !element.matches(':disabled, [hidden]');
+  if (!(focused instanceof HTMLButtonElement) || isUsable(focused)) return;
+  const controls = ['join-again', 'crash-leader', 'add-peer', 'another-tab'].map((id) => byId(id));
+  // A pointer's user has not asked to scroll.
+  controls.find(isUsable)?.focus({ preventScroll: true });
 }
 
 function clusterOf(tab: Tab, progress: Progress): ClusterView {

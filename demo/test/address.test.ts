@@ -67,4 +67,10 @@ test.each([
   'height=',
 ])('out-of-range settings fall back to the default picture: %s', (query) => {
   expect(read(`http://a/?${query}`).picture).toEqual(LARGE_PICTURE);
+  expect(read(`http://a/?${query}`).mistake).toContain('out of range');
+});
+
+test.each(['-1', '7', 'two'])('a number of peers that is out of range is reported: %s', (peers) => {
+  expect(read(`http://a/?peers=${peers}`).mistake).toContain('0 to 6 peers');
+  expect(read('http://a/?peers=6').mistake).toBeNull();
 });

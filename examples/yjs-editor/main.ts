@@ -12,8 +12,19 @@ import * as Y from 'yjs';
 import { keepCopy } from './keep-copy.ts';
 import { showPeople } from './people.ts';
 
+const label = document.getElementById('status') as HTMLElement;
+
+function readSecret() {
+  try {
+    return secretFromUrl();
+  } catch (error) {
+    label.textContent = 'This link is damaged. Copy all of it, or ask for a new one.';
+    throw error;
+  }
+}
+
 // Everyone who opens this link joins one cluster, and elects a coordinator.
-const secret = secretFromUrl();
+const secret = readSecret();
 const signaling = `${location.origin.replace('http', 'ws')}/v1`;
 const transport = combine(broadcastChannel(), webrtc({ signaling, secret }));
 const node = await join({ cluster: 'pad', transport });
@@ -45,7 +56,6 @@ new EditorView({
 });
 
 const LABELS = { loading: 'Loading…', saving: 'Saving…', saved: 'Saved', error: 'Not saved' };
-const label = document.getElementById('status') as HTMLElement;
 // The id opens the document, so it goes in a header. Servers and proxies log URLs.
 const authorization = `Bearer ${id}`;
 const saving = autosave(provider, {

@@ -3,33 +3,41 @@ import { Drawing } from '../view/drawing.ts';
 import { byId, setAttributes, setText } from '../view/element.ts';
 import { explain } from '../view/explain.ts';
 import { tabIcon } from '../view/tab-icon.ts';
-import { insertRows, tallyOf } from './insert-run.ts';
+import { insertAlone, tallyOf } from './insert-run.ts';
 import { ItemTable } from './item-table.ts';
 import { RowGrid } from './row-grid.ts';
 import type { Table } from './table.ts';
 
 /** Renders the database page and turns button clicks into calls to the leader. */
-export function showTable({ api, subscribe, getSnapshot }: Table, killLeader: () => void): void {
+export function showTable(name: string, table: Table, killLeader: () => void): void {
+  const { api, subscribe, getSnapshot } = table;
   const grid = new RowGrid(byId('rows'), byId('legend'));
   const items = new ItemTable(byId('items'), {
-    change: (item) => report(api.change(item)),
-    remove: ({ id }) => report(api.remove(id)),
+    change: (change) => report('item-error', api.change(change)),
+    remove: (id) => report('item-error', api.remove(id)),
+    redraw: () => drawing.soon(),
   });
   const drawing = new Drawing(() => {
     const snapshot = getSnapshot();
     drawState(snapshot);
     items.show(snapshot.value.items);
-    grid.show(snapshot.value.rows);
-    setText(byId('tally'), tallyOf(snapshot.value.rows));
+
+    const { rows } = snapshot.value;
+    const isLoading = snapshot.status !== 'ready' && rows.length === 0;
+    const tally = isLoading ? 'Loading…' : tallyOf(rows);
+    grid.show(rows, tally);
+    setText(byId('tally'), tally);
   });
   subscribe(() => drawing.soon());
 
   const insert = byId<HTMLButtonElement>('insert');
-  byId('add').addEventListener('click', () => report(api.add()));
+  byId('add').addEventListener('click', () => report('item-error', api.add()));
   insert.addEventListener('click', async () => {
-    insert.disabled = true;
-    await report(insertRows(api, killLeader));
-    insert.disabled = false;
+    if (insert.ariaDisabled === 'true') return;
+    // Unlike `disabled`, this keeps the keyboard focus.
+    insert.ariaDisabled = 'true';
+    await report('call-error', insertAlone(name, api, killLeader));
+    insert.ariaDisabled = 'false';
   });
   for (const id of ['add', 'insert']) byId<HTMLButtonElement>(id).disabled = false;
 }
@@ -39,10 +47,10 @@ export function showFailure(headline: string, error: unknown): void {
   setText(byId('hint'), explain(error));
 }
 
-/** Shows a call's error until the next call. */
-function report(call: Promise<void>): Promise<void> {
-  setText(byId('call-error'), '');
-  return call.catch((error) => setText(byId('call-error'), explain(error)));
+/** Shows a call's error in the element `id`, until the next call. */
+function report(id: string, call: Promise<void>): Promise<void> {
+  setText(byId(id), '');
+  return call.catch((error) => setText(byId(id), explain(error)));
 }
 
 function drawState({ status, error, isLeader }: SharedSnapshot<unknown>): void {

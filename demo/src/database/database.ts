@@ -50,7 +50,7 @@ export class Database {
   once(
     { id }: Pick<CallContext, 'id'>,
     sql: string,
-    bind: readonly (string | number)[] = [],
+    bind: readonly (string | number | null)[] = [],
   ): void {
     this.#sqlite.transaction((sqlite) => {
       sqlite.exec({ sql: 'insert or ignore into answered values (?)', bind: [id] });

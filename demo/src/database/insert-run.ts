@@ -8,8 +8,16 @@ const CALLERS = 10;
 /** Slow enough to watch. */
 const PAUSE_MS = 40;
 
+/** Refuses while another tab has a run, because each run starts by clearing the same table. */
+export function insertAlone(name: string, api: Table['api'], killLeader: () => void) {
+  return navigator.locks.request(`insert-run/${name}`, { ifAvailable: true }, async (lock) => {
+    if (!lock) throw new Error('Another tab was already inserting, so this one did not start.');
+    await insertRows(api, killLeader);
+  });
+}
+
 /** Inserts the numbered rows and kills the leader halfway through. */
-export async function insertRows(api: Table['api'], killLeader: () => void): Promise<void> {
+async function insertRows(api: Table['api'], killLeader: () => void): Promise<void> {
   await api.clear();
   let next = 1;
   let answered = 0;

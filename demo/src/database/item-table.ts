@@ -1,16 +1,20 @@
 import { html, keyed } from '../view/element.ts';
-import type { Item } from './content.ts';
+import { type Item, type ItemChange, MAX_AMOUNT } from './content.ts';
 
 /** Callbacks for when the user edits or removes a row. */
 export interface ItemActions {
-  change(item: Item): void;
-  remove(item: Item): void;
+  /** Resolves once the change has been saved or refused. */
+  change(change: ItemChange): Promise<void>;
+  remove(id: number): void;
+  redraw(): void;
 }
 
 /** Renders the editable table. */
 export class ItemTable {
   readonly #body: HTMLElement;
   readonly #actions: ItemActions;
+  /** The fields with typing that has not been saved yet, which `show()` must not overwrite. */
+  readonly #drafts = new WeakMap<HTMLInputElement, 'typing' | 'saving'>();
 
   constructor(body: HTMLElement, actions: ItemActions) {
     this.#body = body;
@@ -25,25 +29,51 @@ export class ItemTable {
     );
     items.forEach(({ name, amount }, index) => {
       const [nameField, amountField] = rows[index]?.querySelectorAll('input') ?? [];
-      if (nameField) fill(nameField, name);
-      if (amountField) fill(amountField, String(amount));
+      if (nameField) this.#fill(nameField, name);
+      if (amountField) this.#fill(amountField, String(amount));
     });
   }
 
   #makeRow(id: number): HTMLTableRowElement {
-    const name = html('input', { 'aria-label': 'Item', maxlength: 60, autocomplete: 'off' });
-    const amount = html('input', { 'aria-label': 'Quantity', type: 'number', min: 0, max: 999 });
+    const name = html('input', {
+      'aria-label': 'Item',
+      placeholder: 'Item',
+      maxlength: 60,
+      autocomplete: 'off',
+    });
+    const amount = html('input', {
+      'aria-label': 'Quantity',
+      type: 'number',
+      min: 0,
+      max: MAX_AMOUNT,
+    });
     const remove = html('button', { class: 'button small', type: 'button' }, 'Remove');
-    const item = (): Item => ({ id, name: name.value, amount: Number(amount.value) });
-    for (const field of [name, amount]) {
-      field.addEventListener('change', () => this.#actions.change(item()));
-    }
-    remove.addEventListener('click', () => this.#actions.remove(item()));
+    this.#watch(name, () => ({ id, name: name.value }));
+    this.#watch(amount, () => ({ id, amount: amount.valueAsNumber }));
+    remove.addEventListener('click', () => this.#actions.remove(id));
     return html('tr', {}, html('td', {}, name), html('td', {}, amount), html('td', {}, remove));
   }
-}
 
-/** Skips a focused field so that typing is not overwritten. */
-function fill(field: HTMLInputElement, value: string): void {
-  if (field !== document.activeElement && field.value !== value) field.value = value;
+  #watch(field: HTMLInputElement, read: () => ItemChange): void {
+    field.addEventListener('input', () => this.#drafts.set(field, 'typing'));
+    // Typing that is taken back fires no `change`.
+    field.addEventListener(
+      'blur',
+      () => this.#drafts.get(field) !== 'saving' && this.#discard(field),
+    );
+    field.addEventListener('change', async () => {
+      this.#drafts.set(field, 'saving');
+      await this.#actions.change(read());
+      if (this.#drafts.get(field) === 'saving') this.#discard(field);
+    });
+  }
+
+  #discard(field: HTMLInputElement): void {
+    this.#drafts.delete(field);
+    this.#actions.redraw();
+  }
+
+  #fill(field: HTMLInputElement, value: string): void {
+    if (!this.#drafts.has(field) && field.value !== value) field.value = value;
+  }
 }

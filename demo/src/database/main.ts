@@ -2,6 +2,7 @@ import { mountDevtools, sharedNodes } from '@doyen/core/devtools';
 import { site } from '#site';
 import { nameIn } from '../address.ts';
 import { nameOf } from '../name.ts';
+import { ignoreDoubleClicks } from '../view/double-click.ts';
 import { byId } from '../view/element.ts';
 import { nameLinks } from '../view/masthead.ts';
 import { showFailure, showTable } from './database-page.ts';
@@ -17,6 +18,7 @@ await site.start();
 
 addEventListener('hashchange', () => location.reload());
 nameLinks();
+ignoreDoubleClicks();
 mountDevtools({ target: byId('devtools'), nameOf });
 Object.defineProperty(globalThis, 'doyen', { get: () => sharedNodes()[0] });
 
@@ -33,7 +35,7 @@ try {
   const table = tables(name);
   const controls = { table: table.api, killLeader: createKillSwitch(name) };
   globalThis.doyenTable = controls;
-  showTable(table, () => controls.killLeader());
+  showTable(name, table, () => controls.killLeader());
 } catch (error) {
   // On a phone, the empty table would push the explanation off the first screen.
   byId('data').hidden = true;

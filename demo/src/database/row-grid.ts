@@ -1,7 +1,7 @@
 import { colorOfEpoch } from '../name.ts';
 import { html, keyed, setAttributes, setText } from '../view/element.ts';
 import type { NumberedRow } from './content.ts';
-import { ROW_COUNT, tallyOf } from './insert-run.ts';
+import { ROW_COUNT } from './insert-run.ts';
 
 /** Renders the numbered rows as squares, colored by the epoch that inserted them. */
 export class RowGrid {
@@ -14,14 +14,14 @@ export class RowGrid {
     for (let number = 1; number <= ROW_COUNT; number += 1) grid.append(html('i'));
   }
 
-  show(rows: readonly NumberedRow[]): void {
+  show(rows: readonly NumberedRow[], tally: string): void {
     const epochs = new Map(rows.map(({ number, epoch }) => [number, epoch]));
     [...this.#grid.children].forEach((cell, index) => {
       const epoch = epochs.get(index + 1);
       const style = epoch === undefined ? undefined : `--color: ${colorOfEpoch(epoch)}`;
       setAttributes(cell, { style });
     });
-    setAttributes(this.#grid, { 'aria-label': tallyOf(rows) });
+    setAttributes(this.#grid, { 'aria-label': tally });
     this.#showLegend(rows);
   }
 

@@ -1,5 +1,5 @@
 import { expose, type SharedContext } from '@doyen/core/shared';
-import type { Content, Item } from './content.ts';
+import { type Content, checkAmount, type ItemChange } from './content.ts';
 import { Database } from './database.ts';
 
 export default expose(async ({ key, epoch, publish }: SharedContext<Content>) => {
@@ -11,8 +11,11 @@ export default expose(async ({ key, epoch, publish }: SharedContext<Content>) =>
   publish(database.read());
   return {
     add: (_: undefined, call) => write(call, "insert into item (name, amount) values ('', 1)"),
-    change: ({ id, name, amount }: Item, call) =>
-      write(call, 'update item set name = ?, amount = ? where id = ?', [name, amount, id]),
+    change: ({ id, name, amount }: ItemChange, call) => {
+      if (amount !== undefined) checkAmount(amount);
+      const sql = 'update item set name = ifnull(?, name), amount = ifnull(?, amount) where id = ?';
+      write(call, sql, [name ?? null, amount ?? null, id]);
+    },
     remove: (id: number, call) => write(call, 'delete from item where id = ?', [id]),
     clear: (_: undefined, call) => write(call, 'delete from numbered'),
     insert: (number: number, call) =>

@@ -1,4 +1,5 @@
 import { site } from '#site';
+import { ignoreDoubleClicks } from '../view/double-click.ts';
 import { byId, setText } from '../view/element.ts';
 import { Cluster, type Incident } from './cluster.ts';
 import { drawLog, drawTimeline } from './history.ts';
@@ -27,6 +28,7 @@ settings.addEventListener('change', () => {
   draw();
 });
 
+ignoreDoubleClicks();
 for (const button of byId('faults').children) {
   button.addEventListener('click', () => {
     if (button.id === 'split' && cluster.isSplit) cluster.end();

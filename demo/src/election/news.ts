@@ -150,7 +150,15 @@ function healNews(cluster: Cluster, incident: Incident, healedAt: number): News 
     return { sentence, detail };
   }
   if (incident.minority.includes(job.member)) {
-    if (lastLateWrite(cluster, incident)?.outcome !== 'rejected') return plainNews(cluster);
+    if (lastLateWrite(cluster, incident)?.outcome !== 'rejected') {
+      const { member } = incident.successor;
+      const outranks = cluster.election === 'highest' && job.member > member;
+      const reason = outranks ? `, who has a higher id than ${member}` : '';
+      return {
+        sentence: `The network healed, and everyone follows ${job.member}${reason}.`,
+        detail,
+      };
+    }
     const sentence = `The network healed, and everyone follows ${job.member}, because the fence had stopped the larger side’s leader.`;
     return { sentence, detail };
   }

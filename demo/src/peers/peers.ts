@@ -1,8 +1,5 @@
-import type { Address } from '../address.ts';
+import { type Address, MAX_PEERS } from '../address.ts';
 import { Peer } from './peer.ts';
-
-/** Each peer keeps a CPU core busy. */
-const MAX_PEERS = 6;
 
 /** This page's peers. They outlive the tab's node. */
 export class Peers {

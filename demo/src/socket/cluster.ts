@@ -1,14 +1,16 @@
 import { ServerMonitor } from '../server-monitor.ts';
+import { hangTimeoutOf, patienceAfter } from './hang-timeout.ts';
 import { type Fault, Member, type MemberState } from './member.ts';
+import { namesOf } from './names.ts';
 
 /** Something that a visitor did, in this tab or another. */
 export interface Incident {
-  readonly cause: Fault | 'restart';
+  cause: Fault | 'restart';
   /** Who was leading. */
   readonly victim: MemberState;
   readonly startedAt: number;
-  /** How many leaders have hung in a row, including this one. */
-  readonly hangs: number;
+  /** How long the others wait for the victim if it hangs. */
+  readonly hangTimeoutMs: number;
   /** Set once a leader has an open socket again. */
   outcome?: { readonly leader: MemberState; readonly ms: number };
 }
@@ -18,18 +20,6 @@ type Notice =
   | { readonly type: 'members'; readonly page: string; readonly members: MemberState[] }
   | { readonly type: 'incident'; readonly incident: Incident };
 
-/** `?tab=N` selects a row, so that the tabs that a visitor opens have different members. */
-const NAMES = [
-  ['Ada', 'Bob', 'Eve'],
-  ['Kai', 'Liv', 'Max'],
-  ['Ned', 'Pia', 'Raj'],
-  ['Sam', 'Uma', 'Zoe'],
-] as const;
-/** The library's default, which doubles with each hang in a row. */
-const HANG_TIMEOUT_MS = 3_000;
-const MAX_HANG_TIMEOUT_MS = 30_000;
-/** Without Web Locks, the members detect a hang like a crash, by missing heartbeats. */
-const DETECTION_WITHOUT_LOCKS_MS = 8_000;
 /** How long a hang outlasts the timeout, so that the visitor can see both sockets. */
 const LINGER_MS = 4_500;
 /** A page reports at least once a second, unless it has crashed or the browser has suspended it. */
@@ -46,8 +36,10 @@ export class Cluster {
   readonly #otherPages = new Map<string, { members: MemberState[]; heardAt: number }>();
   readonly #onChange: () => void;
   #leaderSince: number | undefined;
+  /** The latest hang, until there is a leader again. */
+  #hang: Incident | undefined;
 
-  constructor(onChange: () => void) {
+  constructor(names: readonly string[], onChange: () => void) {
     this.#onChange = onChange;
     const browser = browserId();
     const announce = () => {
@@ -56,7 +48,6 @@ export class Cluster {
     };
     const endpoints = { status: `/feed/status?browser=${browser}`, restart: '/feed/restart' };
     this.server = new ServerMonitor(endpoints, announce);
-    const names = NAMES[Number(new URLSearchParams(location.search).get('tab'))] ?? NAMES[0];
     this.members = names.map(
       (name) => new Member(browser, `${name}-${this.#page}`, name, announce),
     );
@@ -69,10 +60,12 @@ export class Cluster {
     return [...this.#otherPages.values()].flatMap(({ members }) => members);
   }
 
-  /** The address of a tab whose members have new names, if any are left. */
+  /** The address of a tab whose members have new names, even without Web Locks. */
   get nextTab(): string {
     const taken = this.#everyone.map(({ name }) => name);
-    return `./?tab=${NAMES.findIndex(([name]) => !taken.includes(name))}`;
+    let tab = 0;
+    while (namesOf(tab).some((name) => taken.includes(name))) tab += 1;
+    return `./?tab=${tab}`;
   }
 
   get leader(): MemberState | undefined {
@@ -92,10 +85,7 @@ export class Cluster {
   inject(cause: Incident['cause']): void {
     const victim = this.leader;
     if (!victim || !this.isSettled) return;
-    const previousHangs = this.incident?.hangs ?? 0;
-    // A restart of the server leaves the leader, and its timeout, in place.
-    const hangs = { hung: previousHangs + 1, restart: previousHangs, closed: 0, crashed: 0 }[cause];
-    const incident = { cause, victim, hangs, startedAt: Date.now() };
+    const incident = { cause, victim, hangTimeoutMs: hangTimeoutOf(victim), startedAt: Date.now() };
     this.#channel.postMessage({ type: 'incident', incident } satisfies Notice);
     if (cause === 'restart') void this.server.restart();
     this.#onNotice({ type: 'incident', incident });
@@ -114,9 +104,9 @@ export class Cluster {
       this.#otherPages.set(notice.page, { members: notice.members, heardAt: Date.now() });
     else {
       this.incident = notice.incident;
-      const { cause, victim, hangs } = notice.incident;
+      const { cause, victim, hangTimeoutMs } = notice.incident;
       const member = this.members.find(({ state }) => state.id === victim.id);
-      if (cause !== 'restart') member?.inject(cause, hangTimeoutOf(hangs) + LINGER_MS);
+      if (cause !== 'restart') member?.inject(cause, hangTimeoutMs + LINGER_MS);
     }
     this.#review();
   }
@@ -125,13 +115,34 @@ export class Cluster {
     for (const [page, { heardAt }] of this.#otherPages)
       if (Date.now() - heardAt > SILENCE_MS) this.#otherPages.delete(page);
     const { incident, leader } = this;
+    if (incident && !incident.outcome) this.#noteCause(incident);
+    if (leader) this.#notePatience(leader);
     if (incident && !incident.outcome && leader?.isReady) this.#conclude(incident, leader);
-    // It would be old news by the time that the server is back.
-    if (this.server.status === 'unreachable') this.incident = undefined;
+
+    // It would be old news by the time that the server is back, whoever has restarted it.
+    const { status } = this.server;
+    const isRestartedElsewhere = status === 'restarting' && incident?.cause !== 'restart';
+    if (status === 'unreachable' || isRestartedElsewhere) this.incident = undefined;
     // The line should move with the crown, and not at the next poll.
     if (leader?.since !== this.#leaderSince) void this.server.refresh();
     this.#leaderSince = leader?.since;
     this.#onChange();
+  }
+
+  /** If two tabs press a button at once, only the first to reach the victim has an effect. */
+  #noteCause(incident: Incident): void {
+    const status = this.#everyone.find(({ id }) => id === incident.victim.id)?.status;
+    if (status && status !== 'running' && status !== 'starting') incident.cause = status;
+    if (status === 'hung' && !this.leader) this.#hang = incident;
+  }
+
+  /** The successor's state has its timeout, so that a tab that opens later knows it too. */
+  #notePatience(leader: MemberState): void {
+    const hang = this.#hang;
+    this.#hang = undefined;
+    if (!hang || leader.id === hang.victim.id) return;
+    const member = this.members.find(({ state }) => state.id === leader.id);
+    member?.setPatience(patienceAfter(hang.hangTimeoutMs));
   }
 
   #conclude(incident: Incident, leader: MemberState): void {
@@ -142,14 +153,6 @@ export class Cluster {
       this.incident = undefined;
     }
   }
-}
-
-/**
- * Returns how long the members may wait for the last of this many leaders that have hung in a row.
- */
-export function hangTimeoutOf(hangs: number): number {
-  if (!navigator.locks) return DETECTION_WITHOUT_LOCKS_MS;
-  return Math.min(HANG_TIMEOUT_MS * 2 ** (hangs - 1), MAX_HANG_TIMEOUT_MS);
 }
 
 /** Lets the server count this browser's sockets apart from those of other visitors. */

@@ -4,6 +4,8 @@ import { orders } from './feed.ts';
 import type { Command } from './member.ts';
 import { report } from './report.ts';
 
+const CATCH_UP_MS = 500;
+
 let reported = '';
 
 orders.subscribe(reportState);
@@ -26,6 +28,8 @@ function hang(ms: number): void {
   while (performance.now() < end);
   report({ type: 'resumed' });
   reported = '';
+  // If nobody has taken over, the snapshot does not change. If somebody has, it soon does.
+  setTimeout(reportState, CATCH_UP_MS);
 }
 
 /** A closing tab gets `pagehide`, which a worker does not. */

@@ -1,4 +1,5 @@
 import type { Order, Snapshot } from './api.ts';
+import type { Patience } from './hang-timeout.ts';
 import { Tally } from './tally.ts';
 
 export type Fault = 'closed' | 'crashed' | 'hung';
@@ -23,6 +24,7 @@ export interface MemberState {
   readonly isReady: boolean;
   /** When any of the above last changed, from `Date.now()`. */
   readonly since: number;
+  readonly patience?: Patience | undefined;
 }
 
 /** Long enough for the visitor to see that the member was gone. */
@@ -52,6 +54,11 @@ export class Member {
       this.#restartLater();
     }
     this.#update({ status: fault, isLeader: false, isReady: false });
+  }
+
+  setPatience(patience: Patience): void {
+    this.state = { ...this.state, patience };
+    this.#onChange();
   }
 
   stop(): void {
@@ -95,7 +102,8 @@ export class Member {
   }
 
   #update(change: Partial<MemberState>): void {
-    this.state = { ...this.state, ...change, since: Date.now() };
+    const patience = change.isLeader === false ? undefined : this.state.patience;
+    this.state = { ...this.state, ...change, patience, since: Date.now() };
     this.#onChange();
   }
 

@@ -1,5 +1,6 @@
 import { site } from '#site';
-import { type Cluster, hangTimeoutOf, type Incident } from './cluster.ts';
+import type { Cluster, Incident } from './cluster.ts';
+import { HANG_TIMEOUT_MS } from './hang-timeout.ts';
 import type { MemberState } from './member.ts';
 
 const NO_LOCKS = 'Plain HTTP has no Web Locks, so noticing a lost leader takes seconds.';
@@ -18,8 +19,8 @@ export function newsOf(cluster: Cluster): [headline: string, detail: string] {
     return [`${nameOf(incident.victim)} ${incident.cause}…`, whileWaiting(incident)];
   if (!leader) return ['Electing a leader…', navigator.locks ? '' : NO_LOCKS];
   if (!leader.isReady) return [`${nameOf(leader)} is connecting…`, 'It retries with backoff.'];
-  // Leadership also moves when a real tab closes, which makes the last incident old news.
-  if (incident?.outcome?.leader.id !== leader.id)
+  // A real tab that closes, or another browser's restart of the server, makes an incident old news.
+  if (incident?.outcome?.leader.id !== leader.id || incident.outcome.leader.since !== leader.since)
     return [`${nameOf(leader)} leads, and holds the only socket.`, 'Try to break it.'];
 
   const { cause, victim, outcome } = incident;
@@ -38,12 +39,12 @@ export function newsOf(cluster: Cluster): [headline: string, detail: string] {
   ];
 }
 
-function whileWaiting({ cause, hangs }: Incident): string {
+function whileWaiting({ cause, hangTimeoutMs }: Incident): string {
   if (cause === 'closed') return '';
   if (!navigator.locks) return NO_LOCKS;
   if (cause === 'crashed') return '';
-  const wait = `The others wait ${hangTimeoutOf(hangs) / 1000} s`;
-  return `${wait}, ${hangs > 1 ? 'because each hang in a row doubles the timeout' : 'in case it is only busy'}.`;
+  const wait = `The others wait ${hangTimeoutMs / 1000} s`;
+  return `${wait}, ${hangTimeoutMs > HANG_TIMEOUT_MS ? 'because each hang in a row doubles the timeout' : 'in case it is only busy'}.`;
 }
 
 function formatDuration(ms: number): string {

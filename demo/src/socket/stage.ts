@@ -6,9 +6,10 @@ import type { Member, MemberState } from './member.ts';
 import { newsOf } from './news.ts';
 
 /** By one row's height. */
-const SLIDE = { translate: ['0 -24px', '0 0'] };
+const SLIDE = { translate: ['0 -1.5rem', '0 0'] };
 const SLIDE_TIMING = { duration: 100, easing: 'ease-out' };
 
+const narrow = matchMedia('(max-width: 640px)');
 const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
 /**
@@ -30,12 +31,12 @@ export function drawStage(cluster: Cluster): void {
 
 function drawLines({ server, members, others, leader }: Cluster): void {
   const ids = [...new Set(server.report?.sockets)];
-  const columns = members.length + (others.length > 0 ? 1 : 0);
+  const columns = members.length + (others.length > 0 && !narrow.matches ? 1 : 0);
   const lines = keyed(byId('lines'), ids, () => svg('path'));
   ids.forEach((id, index) => {
     const own = members.findIndex(({ state }) => state.id === id);
-    // The last column stands for all other tabs.
-    const column = own < 0 ? members.length : own;
+    // The last column stands for all other tabs. On a phone they are below, past the left edge.
+    const column = own >= 0 ? own : narrow.matches ? -0.5 : members.length;
     setAttributes(lines[index] as Element, {
       d: lineTo(column, columns),
       class: id === leader?.id ? 'live' : 'stale',

@@ -215,3 +215,9 @@ test('typing still reaches the others and the server after the database has clos
   await bob.page.reload();
   await bob.sees({ ...SAVED, text: 'Untitled\nHello' });
 });
+
+test('a truncated link says that it is damaged', async () => {
+  const page = await browser.newPage();
+  await page.goto(`${server.origin}/#room=${createSecret().slice(0, -4)}`);
+  await expect.poll(() => page.textContent('#status'), PATIENTLY).toContain('link is damaged');
+});
