@@ -14,6 +14,7 @@ declare const counter: Counter;
 
 let site: Site;
 let browser: ChromiumFixture;
+let hasBrokenTab = false;
 
 beforeAll(async () => {
   site = await openSite(new URL('lifecycle-app.ts', import.meta.url), {
@@ -27,7 +28,9 @@ beforeAll(async () => {
 
 afterEach(async () => {
   await browser.closeTabs();
-  expect(browser.pageErrors.splice(0)).toEqual([]);
+  // A factory's throw is reported as uncaught (J11).
+  expect([...new Set(browser.pageErrors.splice(0))]).toEqual(hasBrokenTab ? ['disk full'] : []);
+  hasBrokenTab = false;
 });
 
 afterAll(async () => {
@@ -45,6 +48,7 @@ const heldLocks = async () => (await navigator.locks.query()).held;
 
 /** Opens a tab that defines the counter without using it. */
 async function open(name: string, setup: Setup = {}, origin = site.origin): Promise<Page> {
+  hasBrokenTab ||= setup.isBroken === true;
   const tab = await browser.open(origin);
   await tab.evaluate((args) => app.define(...args), [name, setup] as const);
   return tab;

@@ -132,6 +132,7 @@ it('H2: after a hot reload the new code leads, keeps the value and does not warn
   await edit(`publish('newer')`, 1);
   await allShow({ status: 'ready', value: 'newer', isOutdated: false });
   expect(warnings).toEqual([]);
+  expect(new Set(browser.pageErrors.splice(0))).toEqual(new Set(['typo is not defined']));
 });
 
 it("J6: the guide's module stops its old job and listener when a component imports it", async () => {
