@@ -136,7 +136,7 @@ class ScheduleBuilder {
     this.lines.push('settle');
   }
 
-  /** Ends the leader while others stay slow, within the limits that the guarantees state. */
+  /** Ends the leader while others stay slow, within the known limits. */
   slowPhase(isMild: boolean): void {
     this.lines.push('muster', `slow ${this.#slowness(isMild)}`);
     // A voter's blocks and round trips share one limit, so a quorum gets one kind at a time.
@@ -160,7 +160,7 @@ class ScheduleBuilder {
     if (kind === 'store') return `store ${who} ms=${this.#pick([300, 800, isMild ? 800 : 1500])}`;
 
     const blockMs = this.#pick(this.#isVoting ? [1200, 2200, 2500] : [1200, 2500, 2500, 6000]);
-    // A voter whose blocks exceed the guarantees' limit needs long breaks to elect anybody in time.
+    // A voter whose blocks exceed the known limit needs long breaks to elect anybody in time.
     const voterBreaksMs = blockMs > 1900 ? [2800, 5000] : [1000, 2800];
     const breakMs = this.#pick(this.#isVoting ? voterBreaksMs : [300, 1000, 2000, 5000]);
     return `stalls ${who} blockMs=${blockMs} breakMs=${breakMs}`;

@@ -187,10 +187,10 @@ const HINTS = new Map([
 
 /** The suspicion window that a slow witness can cost, with time to elect and a block to spare. */
 const RESUME_MS = 35_000;
-/** The guarantees' time for an election among slow voters that can keep splitting the vote (J4). */
+/** The documented time for an election among slow voters that can keep splitting the vote (J4). */
 const WITHOUT_PRE_VOTE_MS = 60_000;
 const TAKEOVER_WRITES_MS = 10_000;
 /** Outlasts the old leader's eviction, and its removal from the voters. */
 const STEADY_MS = 35_000;
-/** The guarantees' limit of 1.9 s, less the round trips of the network. */
+/** The known limit of 1.9 s, less the round trips of the network. */
 const MAX_VOTER_BLOCK_MS = 1500;
