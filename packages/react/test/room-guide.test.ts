@@ -11,7 +11,7 @@ import { definition, type QuestionRoom } from '../../../examples/host-answers/qu
 import { readSnippet } from '../../../test-support/snippet.mjs';
 
 const signaling = 'ws://127.0.0.1:9/v1';
-const guide = (marker: string) => readSnippet('docs/guide/rooms.md', marker);
+const guide = (marker: string) => readSnippet('docs/guide/invitations.md', marker);
 
 configure({ asyncUtilTimeout: 10_000, reactStrictMode: true });
 beforeEach(() => fakeTabs().close);
@@ -31,7 +31,7 @@ test("the host's job sends each later question once", async () => {
   const fetch = vi.fn(async () => Response.json({ answer: 'Yes' }));
   vi.stubGlobal('fetch', fetch);
   const secret = createSecret();
-  const code = `${guide('useLead(')} return room;`;
+  const code = `${readSnippet('docs/guide/side-effects.md', 'useLead(')} return room;`;
   const { result } = renderHook(() =>
     run<QuestionRoom | undefined>(code, { useLead, answerQuestions, user: 'ada', secret }),
   );

@@ -1,4 +1,4 @@
-// Runs the deployment guide's Worker on workerd.
+// Runs the guide's Worker on workerd.
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -26,7 +26,7 @@ async function startApp(): Promise<string> {
 test("S23: the guide's Worker admits each user only to their own clusters, and names a STUN server", async () => {
   const origin = await startApp();
   const folder = mkdtempSync(path.join(tmpdir(), 'doyen-guide-'));
-  const contents = readSnippet('docs/guide/deployment.md', 'signalingRoom(');
+  const contents = readSnippet('docs/guide/signaling-operations.md', 'signalingRoom(');
   const workerd = await startWorkerd({
     folder,
     source: { stdin: { contents, resolveDir: import.meta.dirname } },

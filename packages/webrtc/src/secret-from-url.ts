@@ -16,7 +16,7 @@ let isWatching = false;
  *
  * It is for a page with one room: the page reloads when its address changes to another invitation,
  * and gets its link back after an anchor or a change of the query. In an app with a router, use the
- * rooms guide's `RoomRoute` instead, which changes rooms without a reload.
+ * invitations guide's `RoomRoute` instead, which changes rooms without a reload.
  *
  * If a login returns its tokens in the fragment, let its client read them first. Error monitoring
  * and analytics upload the URL with its secret, unless you filter it out.
@@ -35,7 +35,7 @@ export function secretFromUrl(): string {
   }
   if (!linkedSecret() && isHashRoute()) {
     throw new TypeError(
-      `secretFromUrl() would overwrite a hash router's address. Use RoomRoute instead: see "With a router" in the rooms guide.`,
+      `secretFromUrl() would overwrite a hash router's address. Use RoomRoute instead: see "With a router" in the invitations guide.`,
     );
   }
 

@@ -162,7 +162,7 @@ test.each([
   { name: 'restores a saved invitation', newer: undefined },
   { name: 'prefers a newer invitation', newer: createSecret() },
 ])('the guide’s secretAfterLogin() $name', ({ newer }) => {
-  const guide = (marker: string) => readSnippet('docs/guide/rooms.md', marker);
+  const guide = (marker: string) => readSnippet('docs/guide/invitations.md', marker);
   visit(`https://app.example/login#room=${SECRET}`);
   new Function(guide("setItem('invitation'"))();
   history.pushState(null, '', newer ? `/#room=${newer}` : '/#_=_');

@@ -55,7 +55,7 @@ test('a seat in the guide stays sold after its buyer has closed', async () => {
 test("R34: the guide's list merges separate visits, and tells the author of a conflict", async () => {
   const list = [
     'const notify = render;',
-    guide('// list.ts'),
+    readSnippet('docs/guide/offline.md', '// list.ts'),
     'await list.ready();',
     'globalThis.list = list;',
   ];
@@ -84,7 +84,7 @@ test("the guide's short code admits whoever types it, and a typo opens an empty 
   const enter = (device: string, code: string) =>
     run(
       device,
-      guide('// codes.ts'),
+      readSnippet('docs/guide/invitations.md', '// codes.ts'),
       `globalThis.code = ${code};`,
       guide('// room.ts')
         .replace("'cinema'", 'clusterFor(code)')

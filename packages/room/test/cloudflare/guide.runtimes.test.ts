@@ -11,14 +11,21 @@ import { WebSocket } from 'ws';
 import { startWorkerd } from '../../../../test-support/programs/workerd.mjs';
 import { root } from '../../../../test-support/programs/workspace.mjs';
 import { createSecret, defineRoom, joinRoom, type Room } from '../../src/index.ts';
-import { CINEMA, GUIDE, open, snippet, withDefinition } from '../server/guide.ts';
+import {
+  CINEMA,
+  CLOUDFLARE_GUIDE,
+  cloudflareSnippet,
+  open,
+  snippet,
+  withDefinition,
+} from '../server/guide.ts';
 
-const WORKER = snippet('// worker.ts');
+const WORKER = cloudflareSnippet('// worker.ts');
 const ROOM_CLASS = /^export class Room.*^\}\)\) \{\}$/ms;
 
 /** Serves a Worker with the binding in the guide's `wrangler.jsonc`. */
 async function serve(worker: string, vars: Record<string, string> = {}, definition = CINEMA) {
-  const guide = readFileSync(path.join(root, GUIDE), 'utf8');
+  const guide = readFileSync(path.join(root, CLOUDFLARE_GUIDE), 'utf8');
   const config = JSON.parse(String(/\/\/ wrangler.jsonc(.*?)```/s.exec(guide)?.[1]));
   const [{ name, class_name }] = config.durable_objects.bindings;
   const folder = mkdtempSync(path.join(tmpdir(), 'doyen-guide-'));
@@ -70,7 +77,9 @@ test("D3c: the guide's login names the buyer, and asks the app about the room", 
   await once(app.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void app.close());
   const origin = `http://127.0.0.1:${(app.address() as AddressInfo).port}`;
-  const worker = WORKER.replace(ROOM_CLASS, () => String(ROOM_CLASS.exec(snippet('/session'))));
+  const worker = WORKER.replace(ROOM_CLASS, () =>
+    String(ROOM_CLASS.exec(cloudflareSnippet('/session'))),
+  );
   const site = { ...(await serve(worker, { APP: origin })), origin };
   const visit = (user: string) =>
     open('app.example/rooms', site, { user }, { token: () => `token-${user}` });

@@ -7,6 +7,8 @@ import { defineRoom, joinRoom } from '../../src/index.ts';
 
 export const GUIDE = 'docs/guide/room-server.md';
 export const snippet = (marker: string) => readSnippet(GUIDE, marker);
+export const CLOUDFLARE_GUIDE = 'docs/guide/room-cloudflare.md';
+export const cloudflareSnippet = (marker: string) => readSnippet(CLOUDFLARE_GUIDE, marker);
 export const CINEMA = snippet('// cinema.js');
 
 /** Inlines `cinema.js`, which could not find its own imports in a temporary folder. */

@@ -1,3 +1,3 @@
 import { readSnippet } from '../../../../../test-support/snippet.mjs';
 
-export const guide = (marker: string) => readSnippet('docs/guide/rooms.md', marker);
+export const guide = (marker: string) => readSnippet('docs/guide/invitations.md', marker);

@@ -9,7 +9,7 @@ import {
   launchChromium,
 } from '../../../../../test-support/browsers/lifecycle-chromium.ts';
 import { openSite, type Site } from '../../../../../test-support/site.ts';
-import { snippet } from '../../server/guide.ts';
+import { cloudflareSnippet } from '../../server/guide.ts';
 import { DECLARE_CINEMA, startCinema } from './server.ts';
 
 const HIDDEN_MS = 500;
@@ -36,7 +36,7 @@ async function setUp(context: TestContext) {
     await browser.closeTabs();
     expect(problems.flat()).toEqual([]);
   });
-  const source = snippet('visibilitychange')
+  const source = cloudflareSnippet('visibilitychange')
     .replace(/^import .*/gm, '')
     .replace('secretFromUrl()', "'none'") // so that the test can read the room by its name
     .replace('5 * 60_000', `${HIDDEN_MS}`)
