@@ -30,5 +30,9 @@ test('the error index matches the doc comments', async () => {
     customConditions: ['doyen-source'],
   });
   const page = path.join(root, 'docs/reference/errors.md');
-  await expect(errorIndex(program, files), STALE).toMatchFileSnapshot(page);
+  const troubleshooting = readFileSync(path.join(GUIDES, 'troubleshooting.md'), 'utf8');
+  await expect(errorIndex(program, files, troubleshooting), STALE).toMatchFileSnapshot(page);
+  expect(() => errorIndex(program, files, '### Stuck\n\nCodes: `misspelled`')).toThrow(
+    'misspelled',
+  );
 });

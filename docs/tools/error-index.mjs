@@ -28,12 +28,14 @@ Every \`code\` that Doyen reports, in alphabetical order. To start from a sympto
 `;
 
 /**
- * Returns the index as Markdown. Throws if a code lacks a cause or a remedy.
+ * Returns the index as Markdown. Throws if a code lacks a cause or a remedy, or if a symptom lists
+ * a code that does not exist.
  *
  * @param {ts.Program} program
  * @param {string[]} entryFiles
+ * @param {string} troubleshooting The guide, whose symptoms list their codes on a "Codes:" line.
  */
-export function errorIndex(program, entryFiles) {
+export function errorIndex(program, entryFiles, troubleshooting = '') {
   const checker = program.getTypeChecker();
   const types = new Set(
     entryFiles.flatMap((file) => {
@@ -54,16 +56,35 @@ export function errorIndex(program, entryFiles) {
     const list = incomplete.map(({ type, code }) => `${type} "${code}"`).join(', ');
     throw new Error(`Cannot index ${list}. Document the cause in one sentence, then the remedy.`);
   }
-  const sections = [...new Set(entries.map(({ code }) => code))].sort().map((code) => {
+  const codes = [...new Set(entries.map(({ code }) => code))].sort();
+  const symptoms = symptomsOf(troubleshooting);
+  const unknown = symptoms.find(({ code }) => !codes.includes(code));
+  if (unknown) throw new Error(`Troubleshooting lists "${unknown.code}", which is not a code.`);
+  const sections = codes.map((code) => {
     const meanings = entries
       .filter((entry) => entry.code === code)
       .map(
         ({ type, cause, remedy }) =>
           `**${LABELS.get(type) ?? type}:** ${cause}\\\n**What to do:** ${remedy}\n`,
       );
-    return [`## \`${code}\`\n`, ...meanings].join('\n');
+    const links = symptoms
+      .filter((symptom) => symptom.code === code)
+      .map(({ link }) => `**Troubleshooting:** ${link}\n`);
+    return [`## \`${code}\`\n`, ...meanings, ...links].join('\n');
   });
   return [INTRODUCTION, ...sections].join('\n');
+}
+
+/** @param {string} guide */
+function symptomsOf(guide) {
+  return [...guide.matchAll(/^### (.+)\s+Codes: (.+)/gm)].flatMap(([, title = '', list = '']) => {
+    const anchor = title
+      .toLowerCase()
+      .replace(/[^\w -]/g, '')
+      .replaceAll(' ', '-');
+    const link = `[${title}](../guide/troubleshooting.md#${anchor})`;
+    return [...list.matchAll(/`([^`]+)`/g)].map(([, code]) => ({ code, link }));
+  });
 }
 
 function aliasesOf(checker, symbol) {
