@@ -4,7 +4,7 @@ const INTRODUCTION = `# API reference
 
 Most apps start with one function: [\`join()\`](#elect-a-leader) elects a leader, [\`shared()\`](#share-across-tabs) shares a
 resource across tabs, and [\`joinRoom()\`](#build-a-room) builds a room. For other needs, see
-[Choosing an API](../../guide/choosing-an-api.md).`;
+[Choosing an API](../../guide/introduction.md#choosing-an-api).`;
 
 /** The main functions of each use, as `entry point/name`. The site's build checks their links. */
 const USES = [
