@@ -51,6 +51,11 @@ describe.skipIf(REPLAY)('services and state under random faults', { timeout: TIM
     expect(report(plan, await runSchedule(plan))).toEqual([]);
   });
 
+  it('H6b: an outage that outlasts two turns moves leadership twice', async () => {
+    const plan = planFor('tabs', 26_654_950);
+    expect(report(plan, await runSchedule(plan))).toEqual([]);
+  });
+
   it('L3: catches a caller that retries an at-most-once method', async () => {
     for (let seed = 1; seed <= COMBINATIONS; seed += 1) {
       const plan: Plan = { ...planFor('tabs', seed), profile: 'crashes' };

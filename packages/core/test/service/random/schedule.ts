@@ -12,6 +12,8 @@ const FAULTS_MS = 25_000;
 const RECOVERY_MS = 55_000;
 /** For one call after that, so everything works within a minute of the last fault (A6). */
 const PROBE_MS = 5000;
+/** A turn of 35 s ends early if another slow attempt would not fit into it. */
+const MIN_TURN_MS = 30_000;
 
 /**
  * Runs a random workload under random faults, lets the cluster recover and checks the result.
@@ -62,10 +64,7 @@ export async function runSchedule(
     const survivors = members.filter((member) => member.isAlive);
     for (const member of survivors) checkSettled(member);
     checkState(world, survivors);
-    // Members take turns of 35 s at an outage (H6b), and only one of those can end in a schedule.
-    const handovers = survivors.flatMap(({ node }) => node.inspect().handovers);
-    if (hasOnlyOutages(plan) && handovers.length > 1)
-      history.fail('outage', 'an outage moved leadership more than once');
+    if (hasOnlyOutages(plan)) checkTurns(world);
     await checkProgress(
       world,
       [...callers].filter(({ member }) => member.isAlive),
@@ -114,6 +113,16 @@ function checkState({ plan, history }: World, members: readonly Member[]): void 
   }
   if (plan.profile === 'handovers' && value.count !== history.writes.length) {
     history.fail('lost-write', `${history.writes.length} increments added up to ${value.count}`);
+  }
+}
+
+/** An outage moves leadership only when a leader's turn has ended (H6b). */
+function checkTurns({ sim, history }: World): void {
+  for (const id of sim.running) {
+    const starts = sim.node(id).events.filter(({ type, leader }) => type === 'change' && leader);
+    const termsMs = starts.slice(1).map(({ at }, index) => at - Number(starts[index]?.at));
+    const early = termsMs.find((ms) => ms < MIN_TURN_MS);
+    if (early !== undefined) history.fail('outage', `an outage moved leadership after ${early} ms`);
   }
 }
 
