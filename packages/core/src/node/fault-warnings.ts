@@ -1,3 +1,4 @@
+import { DoyenError, type DoyenErrorCode } from '../base/error.ts';
 import type { FaultCode } from '../base/fault.ts';
 import type { FaultEvent } from './event.ts';
 import { ListenerTracker } from './listener-tracker.ts';
@@ -15,12 +16,25 @@ const THROWS: readonly FaultCode[] = [
   'work-failed',
 ];
 
-/** The events with one of those codes that have another cause, such as an outage. */
+/** Doyen's own errors that a retry can cure. The application's code only passes them on. */
+const OUTAGES: readonly DoyenErrorCode[] = [
+  'fence-failed',
+  'fenced',
+  'interrupted',
+  'service-closed',
+  'storage-locked',
+  'timeout',
+  'worker-failed',
+];
+
+/** The events with one of those fault codes that have another cause, such as an outage. */
 export const expectedFaults = new WeakSet<Event>();
 
 /** Whether a fault should reach error monitoring, as it would if Doyen had not caught it (J11). */
 export function isBug(fault: FaultEvent): boolean {
-  return THROWS.includes(fault.code) && !expectedFaults.has(fault);
+  const { code, cause } = fault;
+  const isOutage = cause instanceof DoyenError && OUTAGES.includes(cause.code);
+  return THROWS.includes(code) && !isOutage && !expectedFaults.has(fault);
 }
 
 /** Logs the faults that no listener received. */

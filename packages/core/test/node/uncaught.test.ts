@@ -1,4 +1,5 @@
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { DoyenError } from '../../src/base/error.ts';
 import { createTabsNode } from '../../src/engines/tabs/join.ts';
 import { shared, sharedFeed } from '../../src/features/shared/index.ts';
 import { FencedError } from '../../src/fence/index.ts';
@@ -63,6 +64,17 @@ it('J11a: a fence that is down, or has rejected the term, is not a bug', async (
   expect(node.leadership.epoch).toBeGreaterThan(100);
   expect(reportError).not.toHaveBeenCalled();
 });
+
+it.each(['interrupted', 'timeout'] as const)(
+  'J11a: a call that fails with %s is not a bug',
+  async (code) => {
+    const { harness, node } = openTab();
+    void node.leadership.lead(() => Promise.reject(new DoyenError(code, 'No answer.')));
+    await harness.run(1000);
+    expect(console.warn).toHaveBeenCalledOnce();
+    expect(reportError).not.toHaveBeenCalled();
+  },
+);
 
 it("J11: reports a factory's own error", async () => {
   fakeTabsAndTime();
