@@ -37,14 +37,15 @@ export class MemoryBudget {
     this.#maxBytes += bytes;
     if (this.#maxBytes <= limit) return;
 
-    while (this.#bytesOf(this.#staying) > limit) this.#evictHeaviest();
+    const fits = () => this.#bytesOf(this.#staying) <= limit;
+    while (!this.#refreshUntil(fits)) this.#evictHeaviest();
     this.#maxBytes = this.#bytesOf(this.#shares);
   }
 
   /** Whether this much can be allocated for a moment, beside all that is held or expected. */
   hasHeadroom(bytes: number): boolean {
-    const usedBytes = sum(this.#shares, (share) => share.bytes + share.expectedBytes);
-    return usedBytes + bytes <= MAX_PEAK_HEAP_SHARE * this.#heapBytes;
+    const usedBytes = () => sum(this.#shares, (share) => share.bytes + share.expectedBytes);
+    return this.#refreshUntil(() => usedBytes() + bytes <= MAX_PEAK_HEAP_SHARE * this.#heapBytes);
   }
 
   /** Refuses a room that cannot load now. If a heavier room is in its way, that one closes too. */
@@ -67,12 +68,20 @@ export class MemoryBudget {
     }
   }
 
+  /**
+   * Weighs rooms again until `fits`, and returns whether it does. An estimate counts every write as
+   * growth, so many small rooms that only overwrite their values could otherwise evict a quiet one.
+   */
+  #refreshUntil(fits: () => boolean): boolean {
+    if (fits()) return true;
+    const stalestFirst = this.#staying.sort((a, b) => b.unweighedBytes - a.unweighedBytes);
+    return stalestFirst.some((share) => share.refresh() && fits());
+  }
+
   #evictHeaviest(): void {
     // A room that is opening counts double, or two similar rooms would keep replacing each other.
     const weigh = ({ bytes, isOpen }: Share) => (isOpen ? bytes : 2 * bytes);
-    const share = heaviest(this.#staying, weigh) as Share;
-    // The room may have shrunk since it was weighed.
-    if (!share.refresh()) this.#evict(share);
+    this.#evict(heaviest(this.#staying, weigh) as Share);
   }
 
   #evict(share: Share): void {
@@ -163,7 +172,7 @@ class Share implements MemoryShare {
 
   /** Weighs the room again, unless it has not changed. Returns whether it did. */
   refresh(): boolean {
-    if (!this.isOpen || this.#addedBytes === this.#writingBytes) return false;
+    if (!this.isOpen || this.unweighedBytes === 0) return false;
     this.#weigh();
     return true;
   }
@@ -174,6 +183,10 @@ class Share implements MemoryShare {
 
   get bytes(): number {
     return this.#weighedBytes + this.#addedBytes;
+  }
+
+  get unweighedBytes(): number {
+    return this.#addedBytes - this.#writingBytes;
   }
 
   get expectedBytes(): number {

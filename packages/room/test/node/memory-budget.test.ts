@@ -58,6 +58,16 @@ test('D52: a room that has shrunk is not closed for its old size', async () => {
   expect(evicted).toEqual([]);
 });
 
+test('D52: many small rooms that overwrite their values do not close a quiet one', async () => {
+  const { open, evicted } = createProcess();
+  await open('quiet', 10);
+  for (const index of range(60)) {
+    const { journal } = await open(`small ${index}`, 0);
+    await journal.append(textOf(1));
+  }
+  expect(evicted).toEqual([]);
+});
+
 test('D52: a room that grows without saving, as by its sockets, is closed too', async () => {
   const { open, evicted } = createProcess();
   const { room, share } = await open('crowded', 1);
