@@ -3,7 +3,7 @@ import { pause } from '../base/promise.ts';
 import { VERSION_CHANNEL } from './channel.ts';
 import { type Engine, type EngineEvent, hasEnded } from './engine.ts';
 import type { Feature, FeatureHost, Proposal } from './feature.ts';
-import { type JobPlacement, MAX_JOBLESS_BACKOFF_MS } from './job-placement.ts';
+import type { JobPlacement } from './job-placement.ts';
 
 /**
  * Keeps the job on the members whose `lead()` has the highest `version` (J9).
@@ -17,7 +17,7 @@ export class JobVersions implements Feature {
   readonly #placement: JobPlacement;
   readonly #handover: FeatureHost['handover'];
   /** By instance. An evicted member stays, because it may return without noticing its absence. */
-  readonly #versions = new Map<string, number>();
+  readonly #versions = new Map<string, { version: number; steadyAt: number }>();
   /** `undefined` until this node has had a version, so that most clusters send nothing. */
   #own: number | undefined;
   #termStartedAt = 0;
@@ -40,7 +40,8 @@ export class JobVersions implements Feature {
 
   onEvent(event: EngineEvent): void {
     if (event.type === 'message') this.#onMessage(event.from, event.data);
-    else if (event.type === 'memberjoin' || event.type === 'memberalive') this.#send(event.member);
+    else if (event.type === 'memberjoin') this.#send(event.member);
+    else if (event.type === 'memberalive') this.#onRecovery(event.member);
     else if (event.type === 'termstart') this.#termStartedAt = this.#engine.platform.now();
     else if (event.type === 'change') this.#repeatToLeader(0);
     else if (event.type === 'statechange' && hasEnded(event.state)) this.#cancelRepeat?.();
@@ -58,20 +59,23 @@ export class JobVersions implements Feature {
   }
 
   propose(): Proposal | undefined {
-    const targets = this.#newer.sort((a, b) => this.versionOf(b) - this.versionOf(a));
-    if (targets.length === 0) return undefined;
-    // The job is held back meanwhile, so minutes of backoff would be an outage.
-    const isHeldBack = targets.some((member) => this.#canTakeOver(member));
-    return { reason: REASON, targets, ...(isHeldBack && { maxBackoffMs: MAX_JOBLESS_BACKOFF_MS }) };
+    const newer = this.#newer.sort((a, b) => this.versionOf(b) - this.versionOf(a));
+    if (newer.length === 0) return undefined;
+
+    // The job is held back for these, so the usual backoff would be an outage.
+    const able = newer.filter((member) => this.#canTakeOver(member));
+    if (able.length > 0) return { reason: REASON, targets: able, maxBackoffMs: MAX_BACKOFF_MS };
+    // The policy asks again every few seconds, by when a member that is waking up is steady.
+    return { reason: REASON, targets: newer.filter((member) => this.#isSteady(member)) };
   }
 
   veto(member: Member): string | undefined {
-    const isOlder = this.versionOf(member) < (this.#placement.version ?? 0);
+    const isOlder = this.#placement.holdsJob && this.versionOf(member) < (this.#own ?? 0);
     return isOlder ? 'its lead() has a lower version' : undefined;
   }
 
   versionOf({ instance, link }: Member): number {
-    return (link === 'self' ? this.#own : this.#versions.get(instance)) ?? 0;
+    return (link === 'self' ? this.#own : this.#versions.get(instance)?.version) ?? 0;
   }
 
   get #newer(): Member[] {
@@ -82,7 +86,18 @@ export class JobVersions implements Feature {
   }
 
   #canTakeOver(member: Member): boolean {
-    return this.#handover.isViable(member, REASON);
+    return this.#isSteady(member) && this.#handover.isViable(member, REASON);
+  }
+
+  #onRecovery(member: Member): void {
+    this.#send(member);
+    const known = this.#versions.get(member.instance);
+    if (known) known.steadyAt = this.#engine.platform.now() + WAKING_MS;
+  }
+
+  /** A transfer to a member that has only just answered again would probably fail. */
+  #isSteady({ instance }: Member): boolean {
+    return this.#engine.platform.now() >= (this.#versions.get(instance)?.steadyAt ?? 0);
   }
 
   /** Messages can be lost, and the leader is the one that has to know. */
@@ -114,7 +129,7 @@ export class JobVersions implements Feature {
         if (!current.has(known)) this.#versions.delete(known);
       }
     }
-    this.#versions.set(instance, version);
+    this.#versions.set(instance, { steadyAt: 0, ...this.#versions.get(instance), version });
     this.#handover.review();
   }
 }
@@ -122,6 +137,8 @@ export class JobVersions implements Feature {
 const REASON = 'outdated-version';
 const LISTING_MS = 2000;
 const RECHECK_MS = 100;
+const MAX_BACKOFF_MS = 1000;
+const WAKING_MS = 3000;
 const REPEAT_MS = 1000;
 const MAX_REPEAT_MS = 600_000;
 const MAX_VERSIONS = 2048;

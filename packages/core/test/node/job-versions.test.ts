@@ -122,6 +122,32 @@ describe.each(MODES)("a job's version (%s)", (mode) => {
     expect(starts.filter((id, index) => id !== starts[index - 1]).join()).toBe('n1,n2,n1,n2,n1');
   });
 
+  it('J9a: the job returns promptly, however often the newer member resigns', async () => {
+    const { sim, running, lead } = await start(mode);
+    for (const id of IDS) lead(id, id === 'n2' ? 2 : 1);
+    await sim.run(5000);
+    for (let round = 1; round <= 6; round += 1) {
+      await sim.run(MINUTE);
+      void sim.node('n2').leadership.resign();
+      await sim.run(mode === 'quorum' ? 6000 : 2500);
+      expect([...running]).toEqual(['n2']);
+    }
+  });
+
+  it('J9b: a newer member that wakes up gets the job in one handover', async () => {
+    const { sim, starts, lead } = await start(mode);
+    lead('n1', 1);
+    lead('n3', 1);
+    sim.freeze('n2');
+    lead('n2', 2);
+    await sim.run(10_000);
+    sim.thaw('n2');
+    await sim.run(20_000);
+    const handovers = sim.node('n1').inspect().handovers;
+    expect([starts.at(-1), handovers.at(-1)?.outcome]).toEqual(['n2', 'succeeded']);
+    expect(starts).not.toContain('n3');
+  });
+
   it.each(['is not a candidate', 'lacks a service'])(
     'J9b: the old code keeps running while the newer member %s',
     async (problem) => {
@@ -135,6 +161,20 @@ describe.each(MODES)("a job's version (%s)", (mode) => {
       expect([starts, [...running]]).toEqual([['n1'], ['n1']]);
     },
   );
+});
+
+it('J9: a remount in a hidden page does not hand the job to older code', async () => {
+  const { sim, starts, lead } = await start('tabs', { preferVisible: { afterMs: 1000 } });
+  const cancel = lead('n1', 2);
+  lead('n2', 1);
+  sim.hide('n1');
+  await sim.run(10_000);
+  cancel();
+  await sim.run(500);
+  lead('n1', 2);
+  await sim.run(10_000);
+  expect([starts, sim.node('n1').leadership.isSelf]).toEqual([['n1', 'n1'], true]);
+  expect(sim.node('n1').inspect().handovers).toMatchObject([{ outcome: 'vetoed' }]);
 });
 
 it('J9c: a version that is lost is repeated, and a cluster without versions sends none', async () => {

@@ -127,3 +127,21 @@ it("J11: reports a throw in a feed's onGap", async () => {
   await vi.advanceTimersByTimeAsync(5 * MINUTE);
   expect(reportError.mock.calls).toEqual([[BUG]]);
 });
+
+it.each([undefined, vi.fn()])(
+  'J11: many topics that fail together do not flood',
+  async (onFault) => {
+    fakeTabsAndTime();
+    let requests = 0;
+    const resource = shared(
+      `uncaught-${++count}`,
+      ({ onTopic }) => onTopic(() => Promise.reject(new Error(`Request ${++requests} failed`))),
+      { ...(onFault && { onFault }) },
+    );
+    for (let topic = 0; topic < 50; topic += 1)
+      resource('ada').listen(() => undefined, { topic: `${topic}` });
+    await vi.advanceTimersByTimeAsync(50_000);
+    expect(onFault ?? reportError).toHaveBeenCalledTimes(5);
+    expect(reportError).toHaveBeenCalledTimes(onFault ? 0 : 5);
+  },
+);

@@ -1,6 +1,5 @@
 import { DoyenError } from '../../base/error.ts';
 import { describeThrown } from '../../base/thrown.ts';
-import { reportUncaught } from '../../platform/report-uncaught.ts';
 import { type Definition, labelOf } from './definition.ts';
 
 /** Gives any failure a code. */
@@ -12,10 +11,4 @@ export function resourceError(
   const detail = describeThrown(cause);
   const message = `${labelOf(resource)} failed: ${detail} (see error.cause)`;
   return new DoyenError('resource-failed', message, { cause });
-}
-
-/** Stands in for a listener's `onError`. A throw in the application's code is a bug (J11). */
-export function logUnheard(error: DoyenError, { isThrown }: { readonly isThrown: boolean }): void {
-  console.warn('[doyen]', error);
-  if (isThrown) reportUncaught(error.cause ?? error);
 }

@@ -4,7 +4,7 @@ import { pause } from '../../../base/promise.ts';
 import { RestartBackoff } from '../../../node/restart-backoff.ts';
 import { fromPostedError } from '../../service/delegate.ts';
 import { type Listener, Outcome, type Route } from '../../service/handle.ts';
-import { logUnheard, resourceError } from '../resource-error.ts';
+import { resourceError } from '../resource-error.ts';
 import type { TopicItem } from './topic.ts';
 import { TOPIC_METHOD } from './topics.ts';
 
@@ -21,12 +21,16 @@ export interface TopicListener extends Listener {
  * there its first item is a gap or an error, so nothing else has to notice a reconnect or a
  * failover.
  *
- * @param node - This node's clock, and whether it is leaving.
+ * @param node - This node's clock, whether it is leaving, and where errors go without `onError`.
  */
 export async function readTopic(
   route: Route,
   listener: TopicListener,
-  node: { readonly clock: Clock & { random(): number }; isLeaving(): boolean },
+  node: {
+    readonly clock: Clock & { random(): number };
+    isLeaving(): boolean;
+    reportUnheard(error: DoyenError, isThrown: boolean): void;
+  },
 ): Promise<void> {
   const { topic, signal } = listener;
   const operation = `${route.name}.listen()`;
@@ -41,7 +45,7 @@ export async function readTopic(
   const report = (cause: unknown, isThrown = false): void => {
     const error = resourceError(route, cause);
     if (listener.onError) listener.onError(error);
-    else if (error.message !== logged) logUnheard(error, { isThrown });
+    else if (error.message !== logged) node.reportUnheard(error, isThrown);
     logged = error.message;
   };
 
