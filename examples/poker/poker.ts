@@ -18,6 +18,14 @@ export interface Round {
   votes: Record<string, number>;
 }
 
+interface Acceptance {
+  story: string;
+  round: string;
+  points: number;
+  /** The story's estimate as the caller sees it. */
+  was?: number | null;
+}
+
 interface Poker {
   /** Names, by user. */
   players: Record<string, string>;
@@ -82,16 +90,12 @@ const definition = defineRoom({
     reveal(poker, round: string) {
       if (poker.round?.id === round) poker.round.isRevealed = true;
     },
-    accept(
-      poker,
-      { story, round, points }: { story: string; round: string; points: number },
-      call,
-    ) {
+    accept(poker, { story, round, points, was = null }: Acceptance) {
       const accepted = storyOf(poker, story);
       const isOver = poker.round?.id !== round;
       if (isOver && poker.round?.story === story)
         throw new Error(`The others are voting on "${accepted.title}" again.`);
-      if ((isOver || call.isReplay) && (accepted.estimate ?? points) !== points)
+      if (accepted.estimate !== was && accepted.estimate !== points)
         throw new Error(`The others have estimated "${accepted.title}" differently.`);
       accepted.estimate = points;
       if (!isOver) poker.round = null;

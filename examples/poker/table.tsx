@@ -1,5 +1,5 @@
 import { type RoomSnapshot, useNow } from '@doyen/react/room';
-import { DECK, type PokerRoom, ROUND_MS, type Round } from './poker.ts';
+import { DECK, type PokerRoom, ROUND_MS, type Round, type Story } from './poker.ts';
 import { usePress } from './use-press.ts';
 
 export type Poker = RoomSnapshot<PokerRoom>;
@@ -19,7 +19,7 @@ export function Table(poker: Poker) {
       </div>
       <div className="felt">
         <Players {...poker} />
-        <div className="moves">{story && <Moves {...poker} story={story.id} />}</div>
+        <div className="moves">{story && <Moves {...poker} story={story} />}</div>
       </div>
       <Hand {...poker} />
     </>
@@ -70,7 +70,11 @@ function Players({ preview: { players, round }, online, user, isReady }: Poker) 
   );
 }
 
-function Moves({ preview: { round }, actions, story }: Poker & { story: string }) {
+function Moves({
+  preview: { round },
+  actions,
+  story: { id: story, estimate: was },
+}: Poker & { story: Story }) {
   const press = usePress();
   if (round && !round.isRevealed) {
     return (
@@ -86,7 +90,7 @@ function Moves({ preview: { round }, actions, story }: Poker & { story: string }
         <button
           type="button"
           className="button gold"
-          {...press(() => actions.accept({ story, round: round.id, points }))}
+          {...press(() => actions.accept({ story, round: round.id, points, was }))}
         >
           Accept {points} {points === 1 ? 'point' : 'points'}
         </button>

@@ -66,15 +66,14 @@ function OpenBoard({ name, invitation, onClose, ...settings }: AppProps & { onCl
 }
 
 interface ProblemsProps {
-  error: (Error & { code?: string }) | undefined;
+  error: Error | undefined;
   undone: readonly string[];
   onDismiss: () => void;
 }
 
 function Problems({ error, undone, onDismiss }: ProblemsProps) {
   const [dismissed, setDismissed] = useState<Error>();
-  // `watchUndone()` describes a conflict, and knows whether it has lost anything.
-  const isShown = error && error !== dismissed && error.code !== 'conflict';
+  const isShown = error && error !== dismissed;
   const text = [...new Set(isShown ? [...undone, error.message] : undone)].join(' ');
   const dismiss = () => {
     setDismissed(error);

@@ -5,8 +5,8 @@ const initial: State = { isSeeded: false, cards: {}, edges: {} }; // each keyed 
 
 export const definition = defineRoom({
   initial,
-  // These decide for themselves what a merge keeps. `remove` conflicts with work that it has not seen.
-  overwrite: ['seed', 'rename', 'move', 'connect'],
+  // These decide for themselves what a merge keeps, and throw to tell the caller what it does not.
+  overwrite: ['seed', 'rename', 'move', 'connect', 'remove'],
   actions: {
     seed(draft, content: Content) {
       if (!draft.isSeeded) Object.assign(draft, content, { isSeeded: true });
@@ -24,14 +24,16 @@ export const definition = defineRoom({
 
       // A call that waited out a short outage is not a replay, but it has missed a change too.
       const isLate = isReplay ? at < (card.renamed?.at ?? 0) : card.title !== (was ?? card.title);
-      if (isLate) throw new Error(`Your title “${title}” was replaced by “${card.title}”.`);
+      if (isLate)
+        throw new Error(`Your title “${title}” was undone, because there is a newer one.`);
       card.renamed = { at, by: from.user, was: was ?? card.title };
       card.title = title;
     },
-    move({ cards }, positions: Positions, { firstRunAt: movedAt }) {
+    move({ cards }, positions: Positions, { firstRunAt: movedAt, isReplay }) {
       for (const [id, position] of Object.entries(positions)) {
         const card = cards[id];
-        if (card && movedAt >= (card.movedAt ?? 0)) Object.assign(card, { position, movedAt });
+        const isOutdated = isReplay && movedAt < (card?.movedAt ?? 0);
+        if (card && !isOutdated) Object.assign(card, { position, movedAt });
       }
     },
     connect({ cards, edges }, { source, target }: Edge) {
@@ -40,8 +42,16 @@ export const definition = defineRoom({
         throw new Error('Your arrow was undone, because one of its cards is gone.');
       edges[`${source}>${target}`] = { source, target };
     },
-    remove({ cards, edges }, ids: string[]) {
-      for (const id of ids) delete cards[id];
+    remove(draft, ids: string[], { firstRunAt, isReplay }) {
+      const { cards, edges } = draft;
+      for (const id of ids) {
+        const { title, renamed } = cards[id] ?? {};
+        if (isReplay && renamed && renamed.at > firstRunAt)
+          throw new Error(`Your deletion was undone, because “${title}” was renamed later.`);
+        if (renamed && isReplay)
+          draft.removedApart = [...(draft.removedApart ?? []), id].slice(-100);
+        delete cards[id];
+      }
       for (const [id, { source, target }] of Object.entries(edges))
         if (ids.includes(id) || !cards[source] || !cards[target]) delete edges[id];
     },

@@ -15,7 +15,11 @@ export type Edge = { source: string; target: string };
 export type Positions = Record<string, Point>;
 
 export type Content = { cards: Record<string, Card>; edges: Record<string, Edge> };
-export type State = Content & { isSeeded: boolean };
+export type State = Content & {
+  isSeeded: boolean;
+  /** The latest renamed cards that a merge has deleted, so that whoever renamed them can be told. */
+  removedApart?: string[];
+};
 export type Options = Pick<
   RoomOptions<State, never>,
   'cluster' | 'server' | 'signaling' | 'user' | 'wrapTransport'
