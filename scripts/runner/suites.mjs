@@ -60,7 +60,7 @@ export const SUITES = [
     tier: 'quick',
     workers: CORES,
   },
-  { name: 'checkers', tier: 'extra', workers: CORES, isRandomized: true },
+  { name: 'meta', tier: 'extra', workers: CORES, isRandomized: true },
   { name: 'pack', folder: 'scripts/pack', programs: [chromium] },
   { name: 'repository', folder: '{docs,scripts}/test' },
   { name: 'fuzz', folder: '**/fuzz', isRandomized: true },

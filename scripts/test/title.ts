@@ -17,7 +17,7 @@ const HOLDS_TESTS =
   /^packages\/[^/]+\/(test|src\/testing)\/|^demo\/(e2e|test)\/|^examples\/[^/]+\/test\/|^scripts\/(test|pack)\//;
 
 /** Mutants and controls do not test the product, so they cannot be a rule's only test. */
-const EXTRA = /\.(checkers|[\w-]*controls)\.test\.ts$/;
+const EXTRA = /\.(meta|[\w-]*controls)\.test\.ts$/;
 
 export const titles: readonly Title[] = files.flatMap((file) => {
   if (/\/scenarios\/.*\.txt$/.test(file)) return scenarioTitle(file);

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { createTabsNode } from '../../src/engines/tabs/join.ts';
 import { ReportEvent } from '../../src/node/event.ts';
-import { BrowserHarness } from '../sim/browser-harness.ts';
+import { BrowserHarness } from '../testing/simulator/browser-harness.ts';
 
 function setup() {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);

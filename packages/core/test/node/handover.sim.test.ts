@@ -3,7 +3,7 @@ import { keepBlocking } from '../../../../test-support/slow-members.ts';
 import { service } from '../../src/features/service/index.ts';
 import type { Feature } from '../../src/node/feature.ts';
 import type { Simulation } from '../../src/testing/index.ts';
-import { ENGINES, faultsOf, settle } from '../service/simulated-service.ts';
+import { ENGINES, faultsOf, settle } from '../features/service/simulated-service.ts';
 import { leaderOf, start, termsWithin } from './handovers.ts';
 
 const MINUTE = 60_000;

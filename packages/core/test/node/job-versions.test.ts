@@ -5,7 +5,7 @@ import { service } from '../../src/features/service/index.ts';
 import type { Term } from '../../src/index.ts';
 import { VERSION_CHANNEL } from '../../src/node/channel.ts';
 import { type SimulateOptions, simulate } from '../../src/testing/index.ts';
-import { MODES, type Mode } from '../jobs/schedule.ts';
+import { MODES, type Mode } from './jobs/schedule.ts';
 
 const MINUTE = 60_000;
 const IDS = ['n1', 'n2', 'n3', 'n4', 'n5'];

@@ -4,7 +4,7 @@ import { highestId } from '../../src/engines/mesh/machine/election/strategy.ts';
 import { quorum } from '../../src/engines/mesh/quorum.ts';
 import type { LeaderChangeEvent, Term } from '../../src/index.ts';
 import { type SimulateOptions, type Simulation, simulate } from '../../src/testing/index.ts';
-import { MODES, type Mode } from '../jobs/schedule.ts';
+import { MODES, type Mode } from './jobs/schedule.ts';
 
 const SEEDS = Array.from({ length: 12 }, (_, index) => index + 1);
 

@@ -4,8 +4,8 @@ import { createTabsNode } from '../../src/engines/tabs/join.ts';
 import { shared, sharedFeed } from '../../src/features/shared/index.ts';
 import { FencedError } from '../../src/fence/index.ts';
 import { reportUncaught } from '../../src/platform/report-uncaught.ts';
-import { fakeTabsAndTime } from '../shared/fake-time.ts';
-import { BrowserHarness } from '../sim/browser-harness.ts';
+import { fakeTabsAndTime } from '../features/shared/fake-time.ts';
+import { BrowserHarness } from '../testing/simulator/browser-harness.ts';
 
 const BUG = new TypeError('mail.map is not a function');
 const MINUTE = 60_000;

@@ -2,7 +2,7 @@ import { serialize } from 'node:v8';
 import { durableObjectStore, indexedDbStore, type Journal, memoryStore } from '@doyen/core/store';
 import { journalContract } from '@doyen/core/testing';
 import { describe, expect, it, vi } from 'vitest';
-import { resultsOf } from '../runtimes/results.ts';
+import { resultsOf } from '../integration/runtimes/results.ts';
 
 describe('memoryStore().journal()', () => {
   journalContract({

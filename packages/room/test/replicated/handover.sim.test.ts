@@ -1,8 +1,8 @@
 import { service } from '@doyen/core/service';
 import type { Simulation } from '@doyen/core/testing';
 import { describe, expect, it } from 'vitest';
+import { ENGINES, settle } from '../../../core/test/features/service/simulated-service.ts';
 import { leaderOf, start, termsWithin } from '../../../core/test/node/handovers.ts';
-import { ENGINES, settle } from '../../../core/test/service/simulated-service.ts';
 import { replicated } from '../../src/replicated/index.ts';
 
 const MINUTE = 60_000;

@@ -1,6 +1,6 @@
 import type { MeshNode } from '../../engines/mesh/mesh-node.ts';
 import type { Hint } from '../../transport/transport.ts';
-import type { Identity } from './checkers.ts';
+import type { Identity } from './invariants.ts';
 import type { SimNodeOptions } from './sim-node.ts';
 import type { SimPlatform, SimPlatformParts } from './sim-platform.ts';
 

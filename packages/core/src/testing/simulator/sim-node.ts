@@ -4,7 +4,7 @@ import type { Detection } from '../../engines/mesh/machine/options.ts';
 import { MeshNode } from '../../engines/mesh/mesh-node.ts';
 import type { JoinOptions } from '../../engines/mesh/options.ts';
 import type { Quorum } from '../../engines/mesh/quorum.ts';
-import type { Observation } from './checkers.ts';
+import type { Observation } from './invariants.ts';
 import type { SimClockFault } from './sim-clock.ts';
 import type { SimPlatform } from './sim-platform.ts';
 

@@ -1,6 +1,6 @@
 import { SERVER_ID } from '../../base/member.ts';
 import type { MeshEngine } from '../../engines/mesh/mesh-engine.ts';
-import type { Observation } from './checkers.ts';
+import type { Observation } from './invariants.ts';
 import type { SimPlace } from './sim-environment.ts';
 import { type SimNode, type SimNodeOptions, type SimNodeWatcher, watchNode } from './sim-node.ts';
 import type { SimPlatform } from './sim-platform.ts';

@@ -3,7 +3,7 @@ import { DEFAULTS } from '../../engines/mesh/options.ts';
 import { DEFAULT_HANG_TIMEOUT_MS } from '../../engines/tabs/options.ts';
 import type { Hint } from '../../transport/transport.ts';
 import { checkNumber } from './check-range.ts';
-import { allCheckers, type Checker, type Observation } from './checkers.ts';
+import { allCheckers, type Checker, type Observation } from './invariants.ts';
 import { Scheduler } from './scheduler.ts';
 import { Settling } from './settling.ts';
 import type { SimBrowser } from './sim-browser.ts';

@@ -1,0 +1,157 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import {
+  CodecError,
+  fromBytes,
+  text,
+  toBytes,
+} from '../../../../../src/engines/mesh/machine/wire/fields.ts';
+import type { Message } from '../../../../../src/engines/mesh/machine/wire/message.ts';
+import {
+  decode,
+  encode,
+  MAX_BIRTH,
+  MAX_STARTED_AT,
+} from '../../../../../src/engines/mesh/machine/wire/message.ts';
+import {
+  CLAIM_REASONS,
+  RECORD_STATUSES,
+} from '../../../../../src/engines/mesh/machine/wire/record.ts';
+
+const name = fc.string({ minLength: 1, maxLength: 30, unit: 'binary' });
+const count = fc.maxSafeNat();
+const stamp = fc.integer({ min: 0, max: MAX_STARTED_AT });
+const record = fc.record({
+  id: name,
+  instance: name,
+  birth: fc.integer({ min: 0, max: MAX_BIRTH }),
+  incarnation: fc.nat(2 ** 31 - 1),
+  startedAt: stamp,
+  status: fc.constantFrom(...RECORD_STATUSES),
+  candidate: fc.boolean(),
+  claimed: count,
+  reason: fc.constantFrom(...CLAIM_REASONS),
+  succeeds: count,
+  yielded: count,
+  nodeCount: count,
+  createdAt: count,
+  sideSize: fc.nat(1024),
+  hidden: fc.boolean(),
+  hasJob: fc.boolean(),
+  failedTurns: count,
+  meta: fc.oneof(
+    fc.constant(''),
+    fc.json({ maxDepth: 1 }).filter((text) => text.length < 200),
+  ),
+});
+const digest = fc.nat(2 ** 28 - 1);
+const bytes = fc.uint8Array({ maxLength: 200 });
+const of = <T extends Message['type']>(type: T) => fc.constant(type);
+
+const messages: fc.Arbitrary<Message> = fc.oneof(
+  fc.record({
+    type: of('hello'),
+    fingerprint: name,
+    known: fc.boolean(),
+    self: record,
+    records: fc.array(record, { maxLength: 4 }),
+  }),
+  fc.record({ type: of('ping'), sequence: count, digest }),
+  fc.record({ type: of('beat'), sequence: count, digest }),
+  fc.record({ type: of('unheard'), sequence: count, digest }),
+  fc.record({ type: of('lost'), instance: name }),
+  fc.record({ type: of('pong'), sequence: count, digest, claim: digest }),
+  fc.record({ type: of('records'), records: fc.array(record, { maxLength: 4 }) }),
+  fc.record({ type: of('transfer'), epoch: count }),
+  fc.record({
+    type: of('relay'),
+    origin: name,
+    target: name,
+    sequence: count,
+    hops: fc.nat(255),
+    payload: bytes,
+  }),
+  fc.record({
+    type: of('channel'),
+    channel: name,
+    base: count,
+    sequence: count,
+    epoch: count,
+    data: bytes,
+  }),
+);
+
+describe('codec', () => {
+  it('M11: round-trips every message', () => {
+    fc.assert(
+      fc.property(messages, (message) => {
+        expect(decode(encode(message))).toEqual(message);
+      }),
+      { numRuns: 2000 },
+    );
+  });
+
+  it('M11: arbitrary bytes either decode or throw CodecError', () => {
+    fc.assert(
+      fc.property(fc.uint8Array({ maxLength: 300 }), (input) => {
+        try {
+          decode(input);
+        } catch (error) {
+          expect(error).toBeInstanceOf(CodecError);
+        }
+      }),
+      { numRuns: 5000 },
+    );
+  });
+
+  it('M11: rejects a message that is truncated or has trailing bytes', () => {
+    fc.assert(
+      fc.property(messages, (message) => {
+        const whole = encode(message);
+        for (let length = 0; length < whole.length; length++) {
+          expect(() => decode(whole.subarray(0, length))).toThrow(CodecError);
+        }
+        expect(() => decode(Uint8Array.of(...whole, 0))).toThrow(CodecError);
+      }),
+      { numRuns: 200 },
+    );
+  });
+
+  it('M11: never reads outside the message in a shared buffer', () => {
+    fc.assert(
+      fc.property(messages, fc.nat(40), (message, cut) => {
+        const whole = encode(message);
+        const length = Math.max(0, whole.length - 1 - cut);
+        const buffer = new Uint8Array(whole.length + 64).fill(1);
+        buffer.set(whole, 8);
+        expect(() => decode(buffer.subarray(8, 8 + length))).toThrow(CodecError);
+      }),
+      { numRuns: 500 },
+    );
+  });
+
+  it.each([{ sideSize: 1025 }, { nodeCount: 2 ** 53 }, { createdAt: 2 ** 53 }])(
+    'E19: a remote weight of %o is rejected',
+    (weight) => {
+      const records = fc.sample(record, 1).map((valid) => ({ ...valid, ...weight }));
+      expect(() => decode(encode({ type: 'records', records }))).toThrow('number exceeds');
+    },
+  );
+
+  it('M11: rejects huge counts and lengths before allocating', () => {
+    const huge = [255, 255, 255, 255, 255, 255, 255, 15];
+    for (const type of [3, 5, 9, 10]) {
+      expect(() => decode(Uint8Array.of(4, type, ...huge))).toThrow(CodecError);
+    }
+    expect(() => decode(Uint8Array.of(1, 1))).toThrow('version');
+    expect(() => decode(Uint8Array.of(4, 200))).toThrow('type');
+  });
+});
+
+it('M11: strings are strict UTF-8, limited in bytes', () => {
+  const field = text(4);
+  expect([...toBytes(field, 'aé')]).toEqual([3, 0x61, 0xc3, 0xa9]);
+  expect(fromBytes(field, toBytes(field, '\ufeffa'))).toBe('\ufeffa');
+  expect(() => fromBytes(field, toBytes(field, 'ééé'))).toThrow(CodecError);
+  expect(() => fromBytes(field, Uint8Array.of(2, 0xc0, 0x80))).toThrow(CodecError);
+});
