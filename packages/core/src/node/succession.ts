@@ -51,9 +51,8 @@ export class Succession implements Feature {
     }
   }
 
+  /** Call `releaseChange()` first. */
   report(change: Change): void {
-    this.releaseChange();
-
     const { leader, epoch, previous } = change;
     const former = this.#former;
     const isSame = leader?.instance === former?.member.instance;
@@ -92,15 +91,15 @@ export class Succession implements Feature {
       this.#waiting = undefined;
       dispatch({ ...change, predecessor: Object.freeze({ id: former.member.id, reason }) });
     };
+    // A tab that is not deposed, and says no goodbye, has crashed. A device's crash is noticed too
+    // slowly to get here, so its goodbye is late, unless this node alone can still hear it.
+    const isTab = engine.topology.kind === 'tabs';
     const check = (): void => {
-      if (readFate() || engine.platform.now() >= deadline) release('silent');
+      if (readFate() || engine.platform.now() >= deadline) release(isTab ? 'gone' : 'silent');
       else cancelCheck = engine.platform.alarm(check, CHECK_MS);
     };
 
-    // A tab's goodbye seldom loses the race with its lock. A device's crash is noticed too slowly
-    // to get here.
-    const likeliest = engine.topology.kind === 'tabs' ? 'gone' : 'leave';
-    this.#waiting = { former, release: () => release(likeliest) };
+    this.#waiting = { former, release: () => release(isTab ? 'gone' : 'leave') };
     check();
   }
 }

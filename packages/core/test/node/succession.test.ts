@@ -157,3 +157,23 @@ it("J10a: the new leader's messages do not overtake the event", async () => {
   await sim.run(1000);
   expect(logs).toEqual([['gone'], ['gone', 'message'], ['gone', 'message']]);
 });
+
+it("J10a: an event that is waiting comes before this node's own work", async () => {
+  const { sim, leader, followers } = await start('tabs', { nodes: 3 });
+  const logs = followers.map((id) => {
+    const { leadership } = sim.node(id);
+    const log: string[] = [];
+    leadership.addEventListener('change', ({ leader }) => leader && log.push(leader.id));
+    void leadership.lead(() => void log.push('work'));
+    return log;
+  });
+
+  sim.crash(leader);
+  await sim.run(20);
+  const second = leaderOf(sim) as string;
+  const third = followers.find((id) => id !== second) as string;
+  await sim.run(15);
+  sim.crash(second);
+  await sim.run(1000);
+  expect(logs[followers.indexOf(third)]).toEqual([second, 'work', third]);
+});
