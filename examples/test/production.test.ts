@@ -47,7 +47,7 @@ afterAll(() => browser.close());
 
 async function deploy({ code = GUIDE, proxy = PROXY } = {}) {
   // Only the pace of the job changes, and its version comes from the page's URL.
-  const main = APP + code.replace('30_000', '500').replace('version: 1', 'version');
+  const main = APP + code.replace('30_000', '500').replace(/^const version.*/m, '');
   const app = await buildApp({ 'main.tsx': main }, '');
   const reports: Report[] = [];
   const signalingLog: object[] = [];
