@@ -75,7 +75,7 @@ export function UnlessClosed({ children }: { children: ReactNode }) {
   url.searchParams.delete('closed');
   return (
     <p className="card notice">
-      This host has closed, and the room continues without it.
+      This host has closed. Anyone who is still in the room continues without it.
       <a className="button primary" href={url.href}>
         Rejoin
       </a>

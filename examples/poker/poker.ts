@@ -84,7 +84,9 @@ const definition = defineRoom({
     },
     vote(poker, { round, points }: { round: string; points: number }, call) {
       if (poker.round?.id !== round || poker.round.isRevealed)
-        throw new Error('Your vote arrived after the round had ended.');
+        throw new Error(
+          'Your vote was for a round that has ended, or that another one has replaced.',
+        );
       poker.round.votes[call.from.user] = points;
     },
     reveal(poker, round: string) {

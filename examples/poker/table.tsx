@@ -1,6 +1,7 @@
 import { type RoomSnapshot, useNow } from '@doyen/react/room';
+import { useLayoutEffect } from 'react';
 import { DECK, type PokerRoom, ROUND_MS, type Round, type Story } from './poker.ts';
-import { usePress } from './use-press.ts';
+import { restButtons, usePress } from './use-press.ts';
 
 export type Poker = RoomSnapshot<PokerRoom>;
 
@@ -76,9 +77,17 @@ function Moves({
   story: { id: story, estimate: was },
 }: Poker & { story: Story }) {
   const press = usePress();
+  // biome-ignore lint/correctness/useExhaustiveDependencies: Another player's move replaces the buttons too.
+  useLayoutEffect(restButtons, [round?.id, round?.isRevealed]);
+
   if (round && !round.isRevealed) {
     return (
-      <button type="button" className="button gold" {...press(() => actions.reveal(round.id))}>
+      <button
+        type="button"
+        className="button gold"
+        disabled={Object.keys(round.votes).length === 0}
+        {...press(() => actions.reveal(round.id))}
+      >
         Reveal cards
       </button>
     );

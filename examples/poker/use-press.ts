@@ -6,6 +6,7 @@ const DOUBLE_CLICK_MS = 500;
 
 const listeners = new Set<() => void>();
 let isResting = false;
+let timer: ReturnType<typeof setTimeout> | undefined;
 
 /** Returns a function that creates a button's props. After a press, all such buttons rest briefly. */
 export function usePress() {
@@ -23,7 +24,8 @@ export function usePress() {
 
 export function restButtons(): void {
   setResting(true);
-  setTimeout(() => setResting(false), DOUBLE_CLICK_MS);
+  clearTimeout(timer);
+  timer = setTimeout(() => setResting(false), DOUBLE_CLICK_MS);
 }
 
 function setResting(value: boolean): void {
