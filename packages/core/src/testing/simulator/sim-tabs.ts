@@ -1,6 +1,6 @@
 import type { MeshNode } from '../../engines/mesh/mesh-node.ts';
 import { createTabsNode } from '../../engines/tabs/join.ts';
-import type { Identity } from './invariants.ts';
+import type { Identity } from './checkers.ts';
 import type { Scheduler } from './scheduler.ts';
 import { SimBrowser, type SimPage } from './sim-browser.ts';
 import type { SimEnvironment, SimEnvironmentWatcher, SimPlace } from './sim-environment.ts';
@@ -49,11 +49,9 @@ export class SimTabs implements SimEnvironment {
       start: (options) => {
         const node = this.#start(id, page, options);
         this.#nodes.set(page, node);
-        node.features.add({
-          onEvent: (event) => {
-            const isUnstored = event.type === 'termstart' && page.counted !== event.epoch;
-            if (isUnstored) this.#watcher.unstored(event.epoch);
-          },
+        node.leadership.addEventListener('change', ({ leader, epoch }) => {
+          const isOwn = leader?.instance === node.instance;
+          if (isOwn && page.counted !== epoch) this.#watcher.unstored(epoch);
         });
         return node;
       },
