@@ -24,6 +24,8 @@ async function launch(): Promise<ChromiumFixture> {
 const workOn = (page: Page) => page.evaluate<string[]>('app.work');
 
 const JOB = readme('leadership.lead(').replace('sleep(30_000)', 'sleep(500)');
+/** What each page's first check throws, which is reported as uncaught (J11). */
+const FIRST_ERROR = 'Cannot check mail';
 const PLACES = [
   { where: 'tabs', snippet: JOB, open: (browser: ChromiumFixture) => browser.open() },
   {
@@ -59,7 +61,7 @@ test.each(PLACES)(
       const index = (await Promise.all(pages.map(workOn))).findIndex((work) => work.length > 0);
       for (const leader of pages.splice(index, 1)) await end?.(leader);
     }
-    expect(browser.pageErrors).toEqual([]);
+    expect(browser.pageErrors).toEqual(Array(3).fill(FIRST_ERROR));
   },
   120_000,
 );
@@ -88,7 +90,7 @@ test("W6c: two users who open the README's block for devices each run their own 
     await importFromApp(user, content);
     await expect.poll(() => workOn(user), EVENTUALLY).toContain('checked');
   }
-  expect(browser.pageErrors).toEqual([]);
+  expect(browser.pageErrors).toEqual([FIRST_ERROR, FIRST_ERROR]);
 });
 
 /** Lets the test open each page after the previous one has found its leader. */

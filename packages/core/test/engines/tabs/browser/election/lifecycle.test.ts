@@ -85,6 +85,8 @@ describe('leader election among hidden, frozen and suspended tabs in Chromium', 
     const next = await cluster.ledAbove(epoch, ['two', 'three']);
     await resume();
     expect(await cluster.led(next.id)).toBe(next.epoch);
+    // Its report follows that of the change, and would be lost if the tab closed first.
+    await cluster.until(() => cluster.faults.length > 0);
   });
 
   it('B7d, J7: a job that blocks for 10 s as soon as it starts runs three times in four tabs', async () => {
