@@ -77,7 +77,11 @@ describe.each(MODES)('predecessor (%s)', (mode) => {
       void CAUSES[reason]?.(story, mode);
       await sim.runUntil(() => followers.every((id) => seen.get(id)?.length), { withinMs: 60_000 });
       await sim.run(1000);
-      expect(predecessors(), `seed ${seed}`).toEqual(followers.map(() => [{ id: leader, reason }]));
+
+      // A third device can hear of the successor first, and takes the resignation for a leave (J10a).
+      const ids =
+        mode === 'devices' && reason === 'vacated' ? [leaderOf(sim) as string] : followers;
+      expect(predecessors(ids), `seed ${seed}`).toEqual(ids.map(() => [{ id: leader, reason }]));
     }
   });
 
@@ -133,47 +137,9 @@ it('J10: names a preemption', async () => {
   expect(predecessors(['n1'])).toEqual([[{ id: leader, reason: 'preempted' }]]);
 });
 
-it("J10a: after a tab's crash, only the event waits for a goodbye", async () => {
-  const { sim, leader, followers, job, seen } = await start('tabs');
-  const crashedAt = sim.now;
+it("J10a: after a tab's crash, the event comes with the new term", async () => {
+  const { sim, leader, job, seen } = await start('tabs');
   sim.crash(leader);
   await sim.run(1000);
-  expect(job.startedAt - crashedAt).toBeLessThan(10);
-  for (const id of followers) expect(Number(seen.get(id)?.[0]?.at) - crashedAt).toBeLessThan(80);
-});
-
-it("J10a: the new leader's messages do not overtake the event", async () => {
-  const { sim, leader, followers } = await start('tabs');
-  const logs = followers.map((id) => {
-    const node = sim.node(id);
-    const log: string[] = [];
-    node.leadership.addEventListener('change', (event) => log.push(`${event.predecessor?.reason}`));
-    node.channel('game').addEventListener('message', () => log.push('message'));
-    void node.leadership.lead((term) => void term.channel('game').broadcast(new Uint8Array(1)));
-    return log;
-  });
-
-  sim.crash(leader);
-  await sim.run(1000);
-  expect(logs).toEqual([['gone'], ['gone', 'message'], ['gone', 'message']]);
-});
-
-it("J10a: an event that is waiting comes before this node's own work", async () => {
-  const { sim, leader, followers } = await start('tabs', { nodes: 3 });
-  const logs = followers.map((id) => {
-    const { leadership } = sim.node(id);
-    const log: string[] = [];
-    leadership.addEventListener('change', ({ leader }) => leader && log.push(leader.id));
-    void leadership.lead(() => void log.push('work'));
-    return log;
-  });
-
-  sim.crash(leader);
-  await sim.run(20);
-  const second = leaderOf(sim) as string;
-  const third = followers.find((id) => id !== second) as string;
-  await sim.run(15);
-  sim.crash(second);
-  await sim.run(1000);
-  expect(logs[followers.indexOf(third)]).toEqual([second, 'work', third]);
+  expect(seen.get(leaderOf(sim) as string)?.[0]?.at).toBe(job.startedAt);
 });

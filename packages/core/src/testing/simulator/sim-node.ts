@@ -152,11 +152,9 @@ function observe(node: MeshNode, platform: SimPlatform, watcher: SimNodeWatcher)
     watcher.observed({ type: 'memberleave', node, member, reason, local });
   });
 
-  // The public event can come late (J10a), and the checkers compare the order across nodes.
-  node.features.add({
-    onEvent(event) {
-      if (event.type === 'change') watcher.observed({ ...event, node, local: platform.now() });
-    },
+  leadership.addEventListener('change', ({ leader, epoch, previous, reason }) => {
+    const local = platform.now();
+    watcher.observed({ type: 'change', node, leader, epoch, previous, reason, local });
   });
 }
 

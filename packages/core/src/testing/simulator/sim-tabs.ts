@@ -1,6 +1,6 @@
 import type { MeshNode } from '../../engines/mesh/mesh-node.ts';
 import { createTabsNode } from '../../engines/tabs/join.ts';
-import type { Identity } from './checkers.ts';
+import type { Identity } from './invariants.ts';
 import type { Scheduler } from './scheduler.ts';
 import { SimBrowser, type SimPage } from './sim-browser.ts';
 import type { SimEnvironment, SimEnvironmentWatcher, SimPlace } from './sim-environment.ts';

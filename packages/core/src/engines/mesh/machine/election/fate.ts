@@ -2,11 +2,8 @@ import type { Fate } from '../../../../base/reasons.ts';
 import { isAccused, isAway, isSuspect } from '../members/entry.ts';
 import type { View } from '../members/view.ts';
 
-/**
- * How the term `epoch` of a leader that has been replaced ended (J10). `undefined` if that leader
- * still looks healthy from here, because its goodbye may be on its way.
- */
-export function fateOf(view: View, instance: string, epoch: number): Fate | undefined {
+/** How the term `epoch` of a leader that has been replaced ended (J10). */
+export function fateOf(view: View, instance: string, epoch: number): Fate {
   const entry = view.known.get(instance);
   if (view.claim?.reason === 'transferred') return 'transferred';
   if (view.claim?.reason === 'preempted') return 'preempted';
@@ -16,5 +13,6 @@ export function fateOf(view: View, instance: string, epoch: number): Fate | unde
   // A blocked page keeps its sockets, whereas a dead one's are closed.
   if (entry.hint === 'away' || entry.hint === 'closed' || isAway(entry)) return 'gone';
   const isSilent = entry.record.status !== 'alive' || isSuspect(entry) || isAccused(entry);
-  return isSilent ? 'silent' : undefined;
+  // Otherwise it still looks healthy from here, so the successor's claim has overtaken its goodbye.
+  return isSilent ? 'silent' : 'leave';
 }
