@@ -121,11 +121,12 @@ it("J11: reports a throw in a topic's handler, but not its fail()", async () => 
   expect(reportError.mock.calls).toEqual([[BUG]]);
 });
 
-it("J11: reports a throw in a feed's onGap", async () => {
+it("J11a: a feed's snapshot that cannot be loaded is only logged", async () => {
   fakeTabsAndTime();
   sharedFeed(`uncaught-${++count}`, () => undefined)('ada').listen(() => undefined, { onGap: bug });
   await vi.advanceTimersByTimeAsync(5 * MINUTE);
-  expect(reportError.mock.calls).toEqual([[BUG]]);
+  expect(reportError.mock.calls).toEqual([]);
+  expect(console.warn).toHaveBeenCalledOnce();
 });
 
 it.each([undefined, vi.fn()])(
