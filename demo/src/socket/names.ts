@@ -12,14 +12,15 @@ export function namesOf(tab: number): string[] {
   return (NAMES[tab % NAMES.length] ?? NAMES[0]).map((name) => (round ? name + (round + 1) : name));
 }
 
-/** Takes names that no other tab has. Without Web Locks, `?tab=N` in the address decides. */
+/** Takes the names of `?tab=N`, or the next ones that no other tab has. That needs Web Locks. */
 export async function claimNames(): Promise<string[]> {
-  for (let tab = 0; navigator.locks && tab < MAX_TABS; tab += 1) {
+  const wanted = Number(new URLSearchParams(location.search).get('tab'));
+  const first = Number.isInteger(wanted) && wanted > 0 && wanted < MAX_TABS ? wanted : 0;
+
+  for (let tab = first; navigator.locks && tab < MAX_TABS; tab += 1) {
     if (await claim(`socket-demo/names/${tab}`)) return namesOf(tab);
   }
-
-  const tab = Number(new URLSearchParams(location.search).get('tab'));
-  return namesOf(Number.isInteger(tab) && tab > 0 && tab < MAX_TABS ? tab : 0);
+  return namesOf(first);
 }
 
 /** Holds a lock until the page closes, if it is free. */
