@@ -188,6 +188,9 @@ describe.runIf(process.platform === 'linux')('saved copies', { timeout: 120_000 
       .poll(() => tab.evaluate((text) => page.isStored(text), large), EVENTUALLY)
       .toBe(true);
     await tab.evaluate(() => page.add('small'));
+    // Until the page has seen the outage end, a call resolves before it is saved, and so prompts.
+    const wouldLeave = () => dispatchEvent(new Event('beforeunload', { cancelable: true }));
+    await expect.poll(() => tab.evaluate(wouldLeave), EVENTUALLY).toBe(true);
     await browser.load(tab);
     expect(await tab.evaluate((room) => page.join(room), { cluster })).toEqual([large, 'small']);
     expect(dialogs).toHaveLength(1);
