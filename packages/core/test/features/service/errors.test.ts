@@ -51,7 +51,7 @@ describe.each(ENGINES)('errors over the %s engine', (engine) => {
     'text',
     null,
     undefined,
-  ])('L4: a thrown %o arrives intact', async (thrown) => {
+  ])('L4: a thrown %s arrives intact', async (thrown) => {
     expect(await caught(thrown)).toStrictEqual(thrown);
   });
 
