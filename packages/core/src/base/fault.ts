@@ -77,7 +77,7 @@
  *   the `secret`, the token or the origin. It also reports a URL in a list that leads to different
  *   replicas.
  * - `signaling-unreachable`: the signaling server cannot be reached, and is retried. Check the URL
- *   and the server's allowed origins.
+ *   and the network.
  * - `signaling-refused`: the signaling server refused this node, which retries unless it was
  *   removed. The message has the reason, such as its token, its origin or a limit.
  * - `access-denied`: the server has denied two tokens in a row, or the page's `user` or origin, so
