@@ -1,7 +1,11 @@
 // Rooms on Node, in a folder and in PostgreSQL, beside a Hocuspocus server and a bare `ws` server
 // that also commit to PostgreSQL before they answer, and a Hocuspocus server that stores nothing.
-// Each server is a process of its own, and all clients share this one. bench/README.md describes
-// each measurement.
+// Each server is a process of its own, and all clients share this one. The rivals insert one row
+// per action, and never load or compact those rows.
+//
+// A pause is the longest time in which one of three clients had no call confirmed. They connect
+// through a round-robin balancer. Without a health check, it sends every other attempt to a frozen
+// process, where each waits 10 s for an answer.
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';

@@ -1,5 +1,7 @@
 // Quiet rooms of three on Node and PostgreSQL, beside a Hocuspocus server that stores nothing. Each
-// server is a process, and its pages share another. bench/README.md describes each measurement.
+// server is a process, and its pages share another. Each page has its own user, address and socket.
+// The rooms come to rest, and both servers are then measured during the same minute. CPU time and
+// memory are the server process's own, and a browser's CPU time counts all its processes.
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { WebSocketServer } from 'ws';

@@ -1,7 +1,11 @@
 // A room with a `server` and no `signaling`, beside a minimal Durable Object that saves and
 // broadcasts. Both run in one workerd, behind a proxy that makes each round trip 100 ms. Every
-// visitor is a device with its own socket, and all of them share this process. bench/README.md
-// describes each measurement.
+// visitor is a device with its own socket, and all of them share this process, so a crowd's
+// times mostly measure this client and are upper bounds.
+//
+// An action is timed until it is confirmed, and a deploy kills workerd but keeps its storage. A
+// crowd has settled once all its visitors are `connected` and see each other `online`. The minimal
+// object has no presence, so it settles with its last action.
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { KEEPALIVE_MS, SETTLE_MS } from './quiet/times.mjs';

@@ -21,7 +21,7 @@ export function quantile(values, share) {
   return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)];
 }
 
-/** Prints a Markdown table that can be pasted into bench/README.md. */
+/** Prints a Markdown table that can be pasted into docs/reference/benchmarks.md. */
 export function table(head, rows) {
   for (const cells of [head, head.map(() => '---'), ...rows]) row(cells);
 }
