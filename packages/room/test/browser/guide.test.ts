@@ -52,6 +52,21 @@ test('a seat in the guide stays sold after its buyer has closed', async () => {
   await lastOutput(await run('latecomer', ...GUIDE)).toBe('Seat taken');
 });
 
+test("the guide's page warns while signaling is down, although nobody is unreachable", async () => {
+  await server.stopSignaling();
+  const tab = await run(
+    'alone',
+    `document.body.innerHTML = ${JSON.stringify(guide('<!-- index.html'))};`,
+    guide('// room.ts'),
+    guide('// main.ts'),
+  );
+  const hint = () => expect.poll(() => tab.textContent('#hint'), EVENTUALLY);
+  await hint().toContain('may be undone');
+
+  server.startSignaling({ origins: '*' });
+  await hint().toBe('');
+});
+
 test("R34: the guide's list merges separate visits, and tells the author of a conflict", async () => {
   const list = [
     'const notify = render;',
