@@ -76,8 +76,8 @@
  * - `websocket-refused`: the other end refused the connection. The message has the reason, such as
  *   the `secret`, the token or the origin. It also reports a URL in a list that leads to different
  *   replicas.
- * - `signaling-unreachable`: the signaling server cannot be reached, and is retried. Check the URL
- *   and the network.
+ * - `signaling-unreachable`: the signaling server cannot be reached, and is retried. Check that it
+ *   is running, and check the URL and the network.
  * - `signaling-refused`: the signaling server refused this node, which retries unless it was
  *   removed. The message has the reason, such as its token, its origin or a limit.
  * - `access-denied`: the server has denied two tokens in a row, or the page's `user` or origin, so
