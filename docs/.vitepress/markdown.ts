@@ -37,7 +37,7 @@ function openDemoPages(md: MarkdownRenderer): void {
 /** Pages link to files that are not part of the site. Shows their paths instead. */
 function nameRepositoryFiles(md: MarkdownRenderer): void {
   md.core.ruler.push('repository-files', ({ tokens, env }) => {
-    if (!/^(internals|guide)\//.test(env.relativePath ?? '')) return;
+    if (!/^(internals|guide|reference)\//.test(env.relativePath ?? '')) return;
     const inline = tokens.flatMap(({ children }) => children ?? []);
     for (const [index, open] of inline.entries()) {
       const href = open.attrGet('href');
