@@ -8,16 +8,15 @@ packages:
   # so `npm start` would download the tools if they were declared there.
   - scripts
   - test-support
-# Bun's install script moves its binary into place.
-onlyBuiltDependencies:
-  - bun
-ignoredBuiltDependencies:
-  - "@parcel/watcher"
-  - core-js
-  - esbuild
-  - deno
-  - leveldown
-  - workerd
+allowBuilds:
+  "@parcel/watcher": false
+  # Bun's install script moves its binary into place.
+  bun: true
+  core-js: false
+  deno: false
+  esbuild: false
+  leveldown: false
+  workerd: false
 # dependency-cruiser needs the compiler API that TypeScript 7 no longer has.
 packageExtensions:
   dependency-cruiser:
@@ -31,3 +30,13 @@ overrides:
   "doyen>@doyen/signaling": "-"
   "doyen>@doyen/webrtc": "-"
   "doyen>@doyen/yjs": "-"
+# Without these, every installation asks for approval.
+permissions:
+  "@trpc/client":
+    skills: false
+  "@trpc/server":
+    skills: false
+  posthog-js:
+    skills: false
+  vue-router:
+    skills: false

@@ -2,9 +2,8 @@
 import { SUITES } from './runner/suites.mjs';
 
 // As root, the benchmarks include `connect`, which creates network namespaces.
-const jobs = SUITES.map(({ name, needsRoot = false, minNode }) => ({
+const jobs = SUITES.map(({ name, needsRoot = false }) => ({
   name,
-  node: String(minNode ?? '20.19'),
   isPrivileged: needsRoot || name === 'bench',
 }));
 console.log(JSON.stringify(jobs));

@@ -1,4 +1,4 @@
-// Runs the schedules of replicated() from a bundle, because Node 20 cannot import TypeScript.
+// Runs the schedules of replicated() from a bundle of the packages' sources, so they need no build.
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';

@@ -65,9 +65,7 @@ if (run.error !== null) {
   process.exitCode = 1;
 }
 
-/**
- * Bundles the fault schedules with the core's sources, because Node 20 cannot import TypeScript.
- */
+/** Bundles the fault schedules with the core's sources, so they need no build. */
 async function loadSchedules() {
   if (!(await install())) throw new Error('The dependencies could not be installed.');
   const { build } = await import('esbuild');

@@ -59,7 +59,7 @@ jobs:
       matrix:
         include: ${{ fromJSON(needs.plan.outputs.suites) }}
     container:
-      image: node:${{ matrix.node }}-bookworm
+      image: node:26-bookworm
       # Browsers need an init process and shared memory. Only network namespaces need privileges.
       options: --init --shm-size=2g ${{ matrix.isPrivileged && '--privileged' || '' }}
     steps:
@@ -73,25 +73,20 @@ jobs:
           # Firefox refuses to run as root with the default HOME, which another user owns.
           HOME: /root
 
-  # What a newcomer runs in a fresh clone. Each version of Node adds globals that only browsers had.
-  node:
-    name: npm test on Node ${{ matrix.node }}
+  # What a newcomer runs in a fresh clone.
+  newcomer:
+    name: npm test
     runs-on: ubuntu-latest
     timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        node: ["20.19", "22", "24", "26"]
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           package-manager-cache: false
       - run: npm test
-      - run: npm test -- io native
 
   # Nobody has run the tests on these systems yet, so a failure must not block a release.
   other-systems:
@@ -109,7 +104,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: "24"
+          node-version: 26
           package-manager-cache: false
       # A job that times out is canceled, which `continue-on-error` does not cover.
       - run: npm test

@@ -23,7 +23,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - name: Check that the packages name this repository, as provenance requires
         run: |
@@ -52,7 +52,7 @@ jobs:
         run: echo "REGISTRY=$(npm config get registry)" >> "$GITHUB_ENV"
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           registry-url: ${{ env.REGISTRY }}
           package-manager-cache: false
       - uses: actions/download-artifact@v5

@@ -1,7 +1,6 @@
 // @ts-check
 import { sharedSocket } from '@doyen/yjs';
 import { docs, setupWSConnection } from '@y/websocket-server/utils';
-import { WebSocket } from 'ws';
 import { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
 import { listen, overMemory } from './pair.mjs';
@@ -9,8 +8,6 @@ import { cpuMs, printRatios, sizesOf } from './ratios.mjs';
 
 /** @param {import('./ratios.mjs').Options} options */
 export async function run(options) {
-  // Node 20 has no WebSocket of its own.
-  Object.assign(globalThis, { WebSocket });
   const [{ server, url }, pair] = [await listen(), await overMemory()];
   server.on('connection', (socket, request) => setupWSConnection(socket, request));
   const classes = [pair.leader, pair.follower].map((node) => sharedSocket('y-websocket', { node }));

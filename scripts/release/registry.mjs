@@ -2,8 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { Sandbox } from './sandbox.mjs';
 
-/** The last version that runs on Node 20. */
-const VERDACCIO = 'verdaccio@6.8.0';
+const VERDACCIO = 'verdaccio@6.10.4';
 
 /** Starts an empty registry on loopback. Returns its URL, and environments that make npm use it. */
 export async function startRegistry() {

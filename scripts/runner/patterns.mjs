@@ -29,7 +29,6 @@ export function patternsOf(suite, suites) {
  * @param {Suite[]} suites
  */
 export function suiteOf(file, suites) {
-  // Node 20 warns that `matchesGlob()` is experimental, so package.json disables that warning.
   const isClaimedBy = (suite) => claimsOf(suite).some((glob) => path.matchesGlob(file, glob));
   return suites.findLast(isClaimedBy) ?? suites.find(({ name }) => name === FALLBACK);
 }

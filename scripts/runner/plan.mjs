@@ -113,13 +113,11 @@ function testFilesOf(name) {
     .map((file) => path.join(folder, file));
 }
 
-function unmetRequirements({ programs = [], needsRoot, minNode = 0 }, missing) {
+function unmetRequirements({ programs = [], needsRoot }, missing) {
   const advice = programs
     .filter((program) => missing.includes(program))
     .map((program) => program.advice);
   if (needsRoot && !canCreateNamespaces)
     advice.push('Run it as root on Linux: it creates network namespaces.');
-  if (Number.parseInt(process.versions.node, 10) < minNode)
-    advice.push(`Run it on Node ${minNode} or later.`);
   return advice;
 }

@@ -16,10 +16,13 @@ echo "\${*:-everything}" >>calls
 modules=node_modules/.pnpm/@tool+linux@1.0.0/node_modules
 mkdir -p $modules
 [ -n "$LOSES_BINARY" ] || mkdir -p $modules/@tool/linux
-{ cat pnpm-lock.yaml; printf %s "$*"; } >node_modules/.pnpm/lock.yaml
+{ sed '1,/^---$/d' pnpm-lock.yaml; printf %s "$*"; } >node_modules/.pnpm/lock.yaml
 `;
 
-const LOCKFILE = `snapshots:
+const LOCKFILE = `---
+importers: {}
+---
+snapshots:
   '@tool/darwin@1.0.0':
     optional: true
   '@tool/linux@1.0.0':

@@ -87,11 +87,10 @@ describe('suite selection', () => {
   });
 
   test('--all leaves out what this machine cannot run, and says why', async () => {
-    const future = { name: 'future', minNode: 999 };
-    expect(await plan([...suites, future], { all: true })).toMatchObject({
+    expect(await plan(suites, { all: true })).toMatchObject({
       runnable: [fast, slow],
       blocked: [],
-      unavailable: [advice, { name: 'future', reason: 'Run it on Node 999 or later.' }],
+      unavailable: [advice],
     });
   });
 

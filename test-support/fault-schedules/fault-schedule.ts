@@ -44,7 +44,7 @@ export function faultSchedule(options: FaultScheduleOptions): string[] {
   if (tabs) builder.startTabs(seed);
   else builder.start(seed, hasSlowPhase && !voting && seed % 2 === 0);
   const everyMs = options.everyMs ?? builder.pace();
-  for (let passed = 0; passed < forMs; ) passed += builder.next(everyMs, faults);
+  for (let passed = 0; passed < forMs;) passed += builder.next(everyMs, faults);
   builder.calm();
   if (hasSlowPhase) builder.slowPhase(voting && !hasPreVote(seed));
   return builder.lines;

@@ -85,10 +85,10 @@ export async function shrinkSchedule(
     best = shorter;
     return true;
   };
-  for (let count = Infinity; best.script.length < count; ) {
+  for (let count = Infinity; best.script.length < count;) {
     count = best.script.length;
     for (let chunk = Math.ceil(count / 2); chunk >= 1; chunk = Math.floor(chunk / 2)) {
-      for (let at = 1; at < best.script.length - 1; ) {
+      for (let at = 1; at < best.script.length - 1;) {
         const most = Math.min(chunk, best.script.length - 1 - at);
         if (!(await isShorter(best.script.toSpliced(at, most)))) at += chunk;
       }

@@ -134,7 +134,7 @@ export class SlowPhase {
     // that have stalled together can return one by one, and each preempt the last (E8d).
     const returnCount = haveAllStalled ? this.#electors(leader).length - 2 : 0;
     const maxStarts = 2 + 2 * this.#blocksMs.size + Math.max(0, returnCount);
-    for (let startCount = 0; startCount < jobs.starts.length; ) {
+    for (let startCount = 0; startCount < jobs.starts.length;) {
       startCount = jobs.starts.length;
       if (startCount > maxStarts) this.#fail(`the job keeps moving: ${jobs.starts}`);
       await sim.run(STEADY_MS);

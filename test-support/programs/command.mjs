@@ -27,7 +27,7 @@ const hasProcessGroups = process.platform !== 'win32';
  */
 export function command(file, args, options = {}) {
   const { limitMs, maxSilenceMs, cwd, env, shell, quiet, onLine, onTimeout } = options;
-  // With a shell, Node 24 and later print a deprecation warning for separate arguments.
+  // With a shell, Node prints a deprecation warning for separate arguments.
   const child = spawn(shell ? [file, ...args].join(' ') : file, shell ? [] : args, {
     cwd,
     env: { ...process.env, ...env },

@@ -23,9 +23,8 @@ const PARTIAL_INSTALLATION = path.join(root, 'node_modules/.installed-projects')
 
 /** Returns an error message if this version of Node is too old. */
 export function nodeProblem() {
-  const [major, minor] = process.versions.node.split('.').map(Number);
-  if (major > 20 || (major === 20 && minor >= 19)) return undefined;
-  return `Node 20.19 or newer is required, but this is ${process.version}.`;
+  if (Number.parseInt(process.versions.node, 10) >= 26) return undefined;
+  return `Node 26 or newer is required, but this is ${process.version}.`;
 }
 
 /** Runs the pinned version of pnpm through npx, so that no global installation is needed. */
@@ -60,7 +59,9 @@ export async function install(...projects) {
  */
 export function isInstalled(...projects) {
   if (failedDownloads().length > 0) return false;
-  if (readIfPresent(INSTALLED_LOCKFILE) === readIfPresent(LOCKFILE)) return true;
+  // The lockfile's first YAML document pins pnpm itself, and is not part of the installed copy.
+  const dependencies = readIfPresent(LOCKFILE).split('\n---\n').at(-1);
+  if (readIfPresent(INSTALLED_LOCKFILE) === dependencies) return true;
 
   const installed = installedProjects();
   return projects.length > 0 && projects.every((project) => installed.includes(project));

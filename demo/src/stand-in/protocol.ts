@@ -27,9 +27,7 @@ export type ClientMessage =
   | SocketMessage;
 
 export type ServerMessage =
-  | { readonly type: 'response'; readonly reply: Reply }
-  | { readonly type: 'open' }
-  | SocketMessage;
+  { readonly type: 'response'; readonly reply: Reply } | { readonly type: 'open' } | SocketMessage;
 
 /** A link carries many streams. Each is one socket, or one request with its response. */
 export interface Envelope<Message> {

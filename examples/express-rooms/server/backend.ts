@@ -1,7 +1,6 @@
 // The backend is one more member of a room. This would work from any process that has the secret.
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { joinRoom } from '@doyen/room';
-import { WebSocket } from 'ws'; // only before Node 22
 import { BACKEND, definition, type Listing } from '../definition.ts';
 import { SECRET } from './config.ts';
 
@@ -31,7 +30,7 @@ export async function addCard(server: string, id: string, title: string) {
 }
 
 function join(server: string, cluster: string) {
-  const access = { server, user: BACKEND, token: () => serviceToken, WebSocket };
+  const access = { server, user: BACKEND, token: () => serviceToken };
   const signal = AbortSignal.timeout(15_000);
   return joinRoom({ ...definition, ...access, cluster, persist: false, signal });
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { connectSignaling, type SignalingClient, type SignalingOptions } from '../src/internal.ts';
 import { FakeSocket, WELCOME } from './fake-socket.ts';
@@ -138,7 +138,7 @@ describe('joining a room', () => {
       { requiredKeys: [] },
     );
     const text = fc.oneof(fc.string(), fc.json(), almost.map(jsonOrNothing));
-    fc.assert(fc.property(text, (given) => FakeSocket.last.receive(given)));
+    await fc.assert(fc.property(text, (given) => FakeSocket.last.receive(given)));
     expect(client.state).toBe('ready');
     FakeSocket.last.receive({ type: 'joined', peer: 'still-here', seq: 1 });
     expect(client.peers.has('still-here')).toBe(true);

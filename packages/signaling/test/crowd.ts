@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HubDriver } from './hub-driver.ts';
 
 const awkward = ['__proto__', 'constructor', 'prototype', 'toString', 'room', 'room1', 'rооm', ''];

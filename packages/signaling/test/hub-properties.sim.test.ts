@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SCHEDULES } from '../../../test-support/fault-schedules/schedule-count.ts';
 import { acts, Crowd, rooms } from './crowd.ts';
 import { HubDriver, type Received } from './hub-driver.ts';
 
-test('S1: presence and signals never cross rooms, for any room names', () => {
-  fc.assert(
+test('S1: presence and signals never cross rooms, for any room names', async () => {
+  await fc.assert(
     fc.property(rooms, acts, (names, steps) => {
       const crowd = new Crowd(names);
       crowd.play(steps);
@@ -18,8 +18,8 @@ test('S1: presence and signals never cross rooms, for any room names', () => {
   );
 });
 
-test('S2, S3: signals arrive in order, exactly once, with the right sender', () => {
-  fc.assert(
+test('S2, S3: signals arrive in order, exactly once, with the right sender', async () => {
+  await fc.assert(
     fc.property(rooms, acts, (names, steps) => {
       const crowd = new Crowd(names);
       crowd.play(steps);
@@ -35,8 +35,8 @@ test('S2, S3: signals arrive in order, exactly once, with the right sender', () 
   );
 });
 
-test('S4, S21: presence updates have no gaps or duplicates, and converge', () => {
-  fc.assert(
+test('S4, S21: presence updates have no gaps or duplicates, and converge', async () => {
+  await fc.assert(
     fc.property(rooms, acts, (names, steps) => {
       const crowd = new Crowd(names);
       crowd.play(steps);
@@ -56,8 +56,8 @@ test('S4, S21: presence updates have no gaps or duplicates, and converge', () =>
   );
 });
 
-test('S9: no state remains after everyone leaves', () => {
-  fc.assert(
+test('S9: no state remains after everyone leaves', async () => {
+  await fc.assert(
     fc.property(rooms, acts, (names, steps) => {
       const crowd = new Crowd(names);
       crowd.play(steps);
@@ -104,8 +104,8 @@ const text = fc.oneof(
   fc.constantFrom('', 'null', '[]', '0', '{"type":null}', '{"__proto__":{"type":"bye"}}'),
 );
 
-test('S8: no input makes the hub throw or reaches an unintended recipient', () => {
-  fc.assert(
+test('S8: no input makes the hub throw or reaches an unintended recipient', async () => {
+  await fc.assert(
     fc.property(fc.array(text, { maxLength: 30 }), fc.boolean(), (texts, isInside) => {
       const driver = new HubDriver();
       const bystander = driver.enter('bystander', { room: 'elsewhere' });

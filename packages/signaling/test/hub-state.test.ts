@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { acts, CROWD_LIMITS, Crowd, rooms } from './crowd.ts';
 import { EvictedDriver, HubDriver } from './hub-driver.ts';
 
-test('S15: evicting the hub after every step does not change its output', () => {
+test('S15: evicting the hub after every step does not change its output', async () => {
   const traceOf = (
     driver: HubDriver,
     names: readonly string[],
@@ -12,7 +12,7 @@ test('S15: evicting the hub after every step does not change its output', () => 
     new Crowd(names, driver).play(steps);
     return { received: driver.received, closed: driver.closed };
   };
-  fc.assert(
+  await fc.assert(
     fc.property(rooms, acts, (names, steps) => {
       const evicted = traceOf(new EvictedDriver(CROWD_LIMITS), names, steps);
       expect(evicted).toEqual(traceOf(new HubDriver(CROWD_LIMITS), names, steps));

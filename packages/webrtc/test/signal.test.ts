@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Attempt } from '../src/attempt.ts';
 import type { Link, LinkSignal } from '../src/link.ts';
@@ -75,14 +75,14 @@ describe('signal parsing', () => {
     expect(parseCandidate({ candidate, sdpMid: '0', sdpMLineIndex: 0 })).toBeNull();
   });
 
-  it('W1: arbitrary input never throws or yields mistyped fields', () => {
+  it('W1: arbitrary input never throws or yields mistyped fields', async () => {
     const field = fc.oneof(
       fc.jsonValue(),
       fc.constantFrom('a', 0, 'ice', 'offer', SDP, [CANDIDATE]),
     );
     const keys = ['attempt', 'from', 'to', 'seq', 'kind', 'sdp', 'candidates'] as const;
     const shape = Object.fromEntries(keys.map((key) => [key, field]));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.record({ v: fc.constant(1), ...shape }, { requiredKeys: [] }), (value) => {
         const signal = parseSignal(JSON.stringify(value));
         if (signal) expect(parseSignal(encodeSignal(signal))).toEqual(signal);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { MAX_EPOCH } from '../../src/base/epoch.ts';
 import { fenceHeader, parseFenceHeader } from '../../src/fence/http-header.ts';
@@ -111,10 +111,10 @@ describe('httpFence', () => {
 });
 
 describe('the Doyen-Fence header', () => {
-  it('X1: round-trips every valid token', () => {
+  it('X1: round-trips every valid token', async () => {
     const name = fc.string({ unit: 'binary', minLength: 1, maxLength: 30 }).filter(isName);
     const epoch = fc.integer({ min: 1, max: MAX_EPOCH });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.record({ cluster: name, epoch, holder: name }), fc.boolean(), (one, opens) => {
         const request = { type: opens ? 'open' : 'admit', token: one } as const;
         const header = fenceHeader(request);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { MAX_EPOCH } from '../../src/base/epoch.ts';
 import { type FenceVerdict, type FencingToken, judge, redisFence } from '../../src/fence/index.ts';
@@ -25,7 +25,7 @@ describe.each([
     const name = fc.constantFrom('x', 'y', 'ä; =%\u{1f600}');
     const tokens = fc.array(fc.record({ cluster: name, epoch, holder: name }));
     await fc.assert(
-      fc.asyncProperty(tokens, async (shown) => {
+      fc.property(tokens, async (shown) => {
         const fence = redisFence({ client, key: new RedisBench(server).key });
         let mark: FencingToken | null = null;
         for (const next of shown) {

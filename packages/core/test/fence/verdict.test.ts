@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_EPOCH } from '../../src/base/epoch.ts';
 import { FencedError, type FencingToken, judge } from '../../src/fence/index.ts';
@@ -16,9 +16,9 @@ describe('judge', () => {
     for (const epoch of [4, 5, 6]) expect(judge(mark, token(epoch, 'x', 'other'))).toBe('foreign');
   });
 
-  it('X1: admitted epochs never decrease, and each has one holder', () => {
+  it('X1: admitted epochs never decrease, and each has one holder', async () => {
     const tokens = fc.array(fc.tuple(fc.integer({ min: 1, max: 6 }), fc.constantFrom('x', 'y')));
-    fc.assert(
+    await fc.assert(
       fc.property(tokens, (shown) => {
         let mark: FencingToken | null = null;
         const holders = new Map<number, string>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FileMedium } from '../../src/store/file-store.ts';
 import { isSameRecord } from '../../src/store/record.ts';
@@ -26,7 +26,7 @@ describe('fileStore() with concurrent writers', () => {
   it('Q1: compare-and-swap holds for random interleavings of four retrying writers', async () => {
     const seeds = fc.array(fc.nat(), { minLength: 50, maxLength: 300 });
     await fc.assert(
-      fc.asyncProperty(seeds, async (seed) => {
+      fc.property(seeds, async (seed) => {
         let turn = 0;
         const race = new Race({ start: null, writers: 4, attempts: 3, mortals: 1 });
         const found = await race.run((count) => (seed[turn++ % seed.length] as number) % count);

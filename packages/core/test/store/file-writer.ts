@@ -22,7 +22,7 @@ if (orders.write) console.log(await write(orders.write));
 
 async function count(wins: number): Promise<number> {
   let losses = 0;
-  for (let won = 0; won < wins; ) {
+  for (let won = 0; won < wins;) {
     const previous = await store.read('k');
     const next = new Uint8Array(4);
     const number = previous ? new DataView(previous.buffer).getUint32(0) : 0;

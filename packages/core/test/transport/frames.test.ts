@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { cut, MAX_FRAME_BYTES, MAX_WHOLE_BYTES, Reassembler } from '../../src/transport/frames.ts';
 
@@ -55,8 +55,8 @@ describe('chunks', () => {
     expect(results.at(-1)).toBe('malformed');
   });
 
-  it('W3: arbitrary input never makes the reassembler throw or emit extra bytes', () => {
-    fc.assert(
+  it('W3: arbitrary input never makes the reassembler throw or emit extra bytes', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 30 }), (frames) => {
         const joiner = new Reassembler();
         let given = 0;

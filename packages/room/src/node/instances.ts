@@ -17,12 +17,10 @@ export const PURPOSE_HEADER = 'doyen-purpose';
 
 /** What one instance asks of another, about the room in the request's path. */
 export type Purpose =
-  | { readonly type: 'visit'; readonly host: string; readonly address: string }
-  | Command;
+  { readonly type: 'visit'; readonly host: string; readonly address: string } | Command;
 
 export type Command =
-  | { readonly type: 'remove'; readonly user: string | undefined }
-  | { readonly type: 'vacate' };
+  { readonly type: 'remove'; readonly user: string | undefined } | { readonly type: 'vacate' };
 
 /**
  * Passes a visitor's bytes to and from the room's owner, which authorizes the visitor like any

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { drive, MODES, type Mode, room } from './room.ts';
 import { codesOf } from './story.ts';
@@ -81,7 +81,7 @@ describe.each(MODES)('%s', (mode) => {
       const { sim, list, leader, followers } = await room(mode, { seed });
       sim.add('n4');
       const wire = new Wiretap(sim);
-      const mutations = sampleMutations(seed);
+      const mutations = await sampleMutations(seed);
       wire.drop = ({ from, to, message }) => {
         for (const [position, junk] of mutations.splice(0, 3))
           wire.inject(from, to, mutate(message, position, junk));
@@ -159,7 +159,7 @@ async function fuzz(mode: Mode, seed: number): Promise<void> {
   const { sim, list, add, leader, followers } = await room(mode, { seed });
   sim.add('n4');
   const wire = new Wiretap(sim);
-  const mutations = sampleMutations(seed);
+  const mutations = await sampleMutations(seed);
   wire.drop = ({ from, to, message }) => {
     wire.inject(from, to, message);
     for (const [position, junk] of mutations.splice(0, 6))

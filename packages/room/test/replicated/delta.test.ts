@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { findCaller, withRecord } from '../../src/replicated/protocol/callers.ts';
 import { type Definition, initialSnapshot } from '../../src/replicated/protocol/definition.ts';
@@ -69,9 +69,9 @@ function expectExact(steps: readonly (readonly AnyCall[])[]): void {
   }
 }
 
-test('R5: a delta reproduces a step exactly, however wrong its batch is about the calls', () => {
+test('R5: a delta reproduces a step exactly, however wrong its batch is about the calls', async () => {
   const steps = fc.array(fc.array(anyCall, { maxLength: 40, size: 'max' }), { maxLength: 8 });
-  fc.assert(fc.property(steps, expectExact), { seed: 1, numRuns: 15 });
+  await fc.assert(fc.property(steps, expectExact), { seed: 1, numRuns: 15 });
 });
 
 test('R5: a delta reproduces a step with more calls than a batch, or than the log', () => {

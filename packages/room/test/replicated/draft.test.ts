@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Editable, edit, maxSizeOf, seal } from '../../src/replicated/value/draft.ts';
 import { runGuarded } from '../../src/replicated/value/guard.ts';
@@ -91,7 +91,7 @@ function failureOf(act: () => void): string | null {
   }
 }
 
-test('R9: edits that are sealed together behave as if each were copied and validated alone', () => {
+test('R9: edits that are sealed together behave as if each were copied and validated alone', async () => {
   const property = fc.property(fc.array(recipe, { maxLength: 6, size: 'max' }), (recipes) => {
     const base = toJson(INITIAL, limits);
     let actual: Editable = base;
@@ -117,7 +117,7 @@ test('R9: edits that are sealed together behave as if each were copied and valid
     expect([sizeOf(sealed), isDeeplyFrozen(sealed)]).toEqual([sizeOf(expected), true]);
     expect(base).toEqual(INITIAL);
   });
-  fc.assert(property, { seed: 1, numRuns: 1500 });
+  await fc.assert(property, { seed: 1, numRuns: 1500 });
 });
 
 test('R9: an assigned object cannot be changed afterward, by its owner or by a later edit', () => {

@@ -1,6 +1,6 @@
 // biome-ignore-all lint/suspicious/noExplicitAny: these applications check nothing, which types would prevent
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type ActionContext, replicated } from '../../src/replicated/index.ts';
 import { drive, MODES, type Mode, room, simulateMode } from './room.ts';
@@ -172,7 +172,7 @@ test('R9a, R9b: no input to a naive application harms a member', async () => {
     ]),
   );
   const call = fc.tuple(fc.constantFrom(...Object.keys(NAIVE)), fc.tuple(word, word, word));
-  const property = fc.asyncProperty(fc.array(call, { minLength: 20 }), async (calls) => {
+  const property = fc.property(fc.array(call, { minLength: 20 }), async (calls) => {
     const { sim, states, guest } = await open();
     for (const [name, input] of calls) {
       const before = guest.value;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { applyRequest, emptyAcceptor } from '../../src/replicated/protocol/acceptor.ts';
 import { EMPTY_CALLER_TABLE } from '../../src/replicated/protocol/callers.ts';
@@ -62,7 +62,7 @@ test('R39: a replay ends as the acceptor did, and a refused entry changes nothin
   );
   const edits = fc.array(fc.record({ patch, isRefused: fc.boolean() }));
 
-  const property = fc.asyncProperty(edits, fc.nat(10), async (list, split) => {
+  const property = fc.property(edits, fc.nat(10), async (list, split) => {
     const entries = [create(initial)];
     let step = 1;
     for (const { patch, isRefused } of list) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { heapBytes } from '../../../../test-support/heap.mjs';
 import { digest } from '../../src/replicated/value/compare.ts';
@@ -26,7 +26,7 @@ test('R42: an object with a high index reserves no room for the lower ones', () 
   expect(JSON.stringify(value)).toBe(text);
 });
 
-test('R42: text is measured, encoded, compared and patched like the value that it stands for', () => {
+test('R42: text is measured, encoded, compared and patched like the value that it stands for', async () => {
   const item = fc.constantFrom<unknown>(1, 'é', null, [], [2], { text: '[]' }, { 7: [[]] });
   const input = fc.array(item).map((items) => convert({ padding: 'x'.repeat(200), items }));
   const formsOf = (value: Json) => [{ input: value }, { input: compact(value) }];
@@ -47,5 +47,5 @@ test('R42: text is measured, encoded, compared and patched like the value that i
       expect(JSON.stringify(applyPatch(base, replacement))).toBe(expected);
     }
   });
-  fc.assert(property);
+  await fc.assert(property);
 });

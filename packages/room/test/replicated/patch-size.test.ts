@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { findGaps } from '../../src/replicated/value/align.ts';
 import { diff } from '../../src/replicated/value/diff.ts';
@@ -45,7 +45,11 @@ const LIST_EDITS = Object.entries<ListEdit>({
 describe.each<[string, Json, unknown]>([
   ['objects', rows, createRow(-1)],
   ['distinct strings', convert(range(LENGTH).map((id) => `row ${id}`)), 'new'],
-  ['repeating digits', convert(fc.sample(fc.noBias(fc.nat(9)), { seed: 1, numRuns: LENGTH })), 7],
+  [
+    'repeating digits',
+    convert(await fc.sample(fc.noBias(fc.nat(9)), { seed: 1, numRuns: LENGTH })),
+    7,
+  ],
 ])('in a list of 2,000 %s', (_, before, item) => {
   const bytesAfter = (edit: (list: unknown[]) => unknown) => {
     const list = [...(before as Json[])];
@@ -53,14 +57,14 @@ describe.each<[string, Json, unknown]>([
     return patchBytes(before, list);
   };
 
-  test.each(LIST_EDITS)('the patch for %s is small', (_name, edit) => {
+  test.each(LIST_EDITS)('the patch for %s is small', async (_name, edit) => {
     const property = fc.property(position, position, (a, b) => {
       expect(bytesAfter((list) => edit(list, a, b, item))).toBeLessThan(MAX_BYTES);
     });
-    fc.assert(property, RUNS);
+    await fc.assert(property, RUNS);
   });
 
-  test('the patch for several edits grows with their number', () => {
+  test('the patch for several edits grows with their number', async () => {
     const near = fc.nat(LENGTH / 2);
     const edits = fc.array(fc.tuple(fc.constantFrom(...LIST_EDITS), near, fc.nat(20)), {
       minLength: 1,
@@ -70,7 +74,7 @@ describe.each<[string, Json, unknown]>([
       const bytes = bytesAfter((list) => all.map(([[, edit], a, b]) => edit(list, a, b, item)));
       expect(bytes).toBeLessThan(MAX_BYTES * all.length);
     });
-    fc.assert(property, { ...RUNS, numRuns: 50 });
+    await fc.assert(property, { ...RUNS, numRuns: 50 });
   });
 
   test('the patch for a reversal is no larger than the list', () => {
@@ -78,13 +82,13 @@ describe.each<[string, Json, unknown]>([
   });
 });
 
-test('a nested edit names only its field, even if the item shifts', () => {
+test('a nested edit names only its field, even if the item shifts', async () => {
   const property = fc.property(position, (a) => {
     const edited = rows.with(a + 2, { ...createRow(a + 2), at: { x: 1 } });
     expect(patchBytes(rows, edited)).toBeLessThan(30);
     expect(patchBytes(rows, edited.slice(1))).toBeLessThan(50);
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
 test('filtering out many items does not resend the others', () => {
@@ -109,19 +113,19 @@ describe.each([
     ['a deletion', (record, key) => ({ [key]: void take(record, key) })],
     ['a renamed key', (record, key, id) => ({ [keyOf(id + 0.5)]: take(record, key) })],
     ['a key that is deleted and set again', (record, key) => ({ [key]: take(record, key) })],
-  ])('the patch for %s is small', (_name, edit) => {
+  ])('the patch for %s is small', async (_name, edit) => {
     const property = fc.property(position, (id) => {
       const record = { ...(before as object) };
       Object.assign(record, edit(record, keyOf(id), id));
       expect(patchBytes(before, record)).toBeLessThan(MAX_BYTES / 2);
     });
-    fc.assert(property, { ...RUNS, numRuns: 8 });
+    await fc.assert(property, { ...RUNS, numRuns: 8 });
   });
 });
 
-test('aligning unrelated rows of a map takes work in proportion to their length', () => {
+test('aligning unrelated rows of a map takes work in proportion to their length', async () => {
   const createCells = (seed: number) => fc.sample(fc.nat(3), { seed, numRuns: 1000 });
-  const [before, after] = [createCells(1), createCells(2)];
+  const [before, after] = await Promise.all([createCells(1), createCells(2)]);
   // Each step through the edit graph is stored once.
   const steps = vi.spyOn(Map.prototype, 'set');
   findGaps(before, after);

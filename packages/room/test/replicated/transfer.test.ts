@@ -1,5 +1,5 @@
 import { concat } from '@doyen/core/internal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Environment } from '../../src/replicated/protocol/environment.ts';
 import { TRANSFER_KINDS, type TransferKind } from '../../src/replicated/protocol/messages.ts';
@@ -22,14 +22,14 @@ describe('packing', () => {
   const rows = JSON.stringify(range(800).map((id) => ({ id, isDone: false, label: 'unnamed' })));
   const sources = [noise(30_000, 1), rows, 'x'.repeat(30_000)].map(bytesOf);
 
-  test('R31: restores any mix of sources and new bytes, and sends little of the sources', () => {
+  test('R31: restores any mix of sources and new bytes, and sends little of the sources', async () => {
     const piece = fc.tuple(
       fc.nat(2),
       fc.nat(20_000),
       fc.integer({ min: 8000, max: 10_000 }),
       fc.uint8Array(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { minLength: 1, maxLength: 5 }), (pieces) => {
         const message = concat(
           pieces.flatMap(([source, start, length, fresh]) => [
@@ -105,7 +105,7 @@ describe('frames', () => {
       sources: fc.option(fc.array(number, { maxLength: 2 }), { nil: undefined }),
       problem: fc.constantFrom(undefined, 'gap', 'source'),
     });
-    for (const [fields, length] of fc.sample(fc.tuple(header, fc.constantFrom(0, 2048)), 500))
+    for (const [fields, length] of await fc.sample(fc.tuple(header, fc.constantFrom(0, 2048)), 500))
       wire.inject(followers[0], leader, part(fields, 'x'.repeat(length)));
     await sim.run(21_000);
     expect(codesOf(sim, leader, 'fault')).toEqual([]);

@@ -1,5 +1,5 @@
 import { runInNewContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { diff } from '../../src/replicated/value/diff.ts';
 import { type Json, sizeOf, toJson } from '../../src/replicated/value/json.ts';
@@ -53,21 +53,21 @@ describe('diff() and applyPatch()', () => {
     ['objects', objectOf(fc.nat(1))],
     ['arrays with duplicates', fc.array(fc.nat(8), { maxLength: 40, size: 'max' })],
     ['arrays with shared items', fc.shuffledSubarray(rows.slice(0, 30))],
-  ])('reproduce %s exactly, including key order', (_, arbitrary) => {
+  ])('reproduce %s exactly, including key order', async (_, arbitrary) => {
     const values = arbitrary.map((value) => convert(value));
-    fc.assert(
+    await fc.assert(
       fc.property(values, values, (before, after) => void roundTrip(before, after)),
       RUNS,
     );
   });
 
-  test('produce a small patch for a queue of repeating values', () => {
-    const samples = fc.sample(fc.noBias(fc.nat(9)), RUNS);
+  test('produce a small patch for a queue of repeating values', async () => {
+    const samples = await fc.sample(fc.noBias(fc.nat(9)), RUNS);
     const window = fc
       .tuple(fc.nat(20), fc.nat(20))
       .map(([a, b]) => convert(samples.slice(a, -1 - b)));
     const property = fc.property(window, window, (a, b) => bytesOf(roundTrip(a, b)) < 150);
-    fc.assert(property, { ...RUNS, numRuns: 100 });
+    await fc.assert(property, { ...RUNS, numRuns: 100 });
   });
 
   test('keep the identity of unchanged parts', () => {
@@ -80,7 +80,7 @@ describe('diff() and applyPatch()', () => {
     roundTrip(convert(['a', 'z']), convert(['a', ...range(200_000), 'z']));
   });
 
-  test('R18: a hostile path either throws a TypeError or yields plain JSON', () => {
+  test('R18: a hostile path either throws a TypeError or yields plain JSON', async () => {
     const before = convert({ a: [{ a: 1 }] });
     const index = fc.constantFrom(0, 1, 2, -1, 0.5, 2 ** 32);
     const name = fc.constantFrom('a', '0', '__proto__', 'constructor', 'prototype', 'length');
@@ -103,12 +103,12 @@ describe('diff() and applyPatch()', () => {
       expect(after).toEqual(JSON.parse(JSON.stringify(convert(after))));
       return !('a' in []);
     });
-    fc.assert(property, { ...RUNS, numRuns: 5000 });
+    await fc.assert(property, { ...RUNS, numRuns: 5000 });
   });
 });
 
 describe('toJson() and sizeOf()', () => {
-  test('agree with JSON.stringify() on the content and on every byte', () => {
+  test('agree with JSON.stringify() on the content and on every byte', async () => {
     const property = fc.property(anyJson, (value) => {
       const [bytes, parsed] = [bytesOf(value), JSON.parse(JSON.stringify(value))];
       const copy = convert(value, bytes);
@@ -116,7 +116,7 @@ describe('toJson() and sizeOf()', () => {
       expect([sizeOf(copy), sizeOf(parsed), isDeeplyFrozen(copy)]).toEqual([bytes, bytes, true]);
       expect(() => convert(value, bytes - 1)).toThrow('exceeds');
     });
-    fc.assert(property, RUNS);
+    await fc.assert(property, RUNS);
   });
 
   test('accept plain objects from any realm, and drop undefined properties', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import { diff } from '../../src/replicated/value/diff.ts';
 import {
@@ -34,7 +34,7 @@ function factsOf(value: Json) {
   };
 }
 
-test('R39c: cached keys and sizes equal computed ones after any edits', () => {
+test('R39c: cached keys and sizes equal computed ones after any edits', async () => {
   const change = fc.record({
     key: fc.constantFrom('0', '1', '999', 'a', 'é', 'constructor'),
     child: fc.constantFrom<unknown>(undefined, 1, 'é', {}, { x: 1 }, { x: [[]] }, [1]),
@@ -71,7 +71,7 @@ test('R39c: cached keys and sizes equal computed ones after any edits', () => {
     freezeDrafts(drafts);
     expect(factsOf(replayed)).toEqual(factsOf(hosted));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('R39c: further edits of a wide record are compared, applied and measured without listing it', () => {

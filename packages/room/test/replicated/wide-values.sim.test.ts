@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { sizeOf, toJson } from '../../src/replicated/value/json.ts';
 import { applyPatch } from '../../src/replicated/value/patch.ts';
@@ -36,7 +36,7 @@ function summarize(value: unknown) {
   return { value, bytes: sizeOf(value), depth };
 }
 
-test('converting an edited object against its base gives the same value, size and depth', () => {
+test('converting an edited object against its base gives the same value, size and depth', async () => {
   const key = fc.constantFrom('a', 'é', '1', 'constructor');
   const changes = fc.dictionary(key, fc.option(child, { nil: undefined, freq: 2 }));
   const property = fc.property(fc.array(changes, { maxLength: 4 }), (edits) => {
@@ -50,10 +50,10 @@ test('converting an edited object against its base gives the same value, size an
       expect(summarize(base)).toEqual(expected);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
-test('converting an edited array against its base gives the same value, size and depth', () => {
+test('converting an edited array against its base gives the same value, size and depth', async () => {
   const items = fc.array(child, { maxLength: 5 });
   const property = fc.property(items, fc.nat(5), fc.nat(5), items, (old, start, count, added) => {
     const base = toJson(old, limits);
@@ -64,5 +64,5 @@ test('converting an edited array against its base gives the same value, size and
       expected,
     );
   });
-  fc.assert(property, { seed: 1, numRuns: 1000 });
+  await fc.assert(property, { seed: 1, numRuns: 1000 });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { roomIdOf } from '../../src/index.ts';
 import { Simulation } from './simulation.ts';
@@ -48,8 +48,8 @@ function play(simulation: Simulation, event: Fault): void {
   }
 }
 
-test('S5: presence converges within 16 s after any sequence of faults', () => {
-  fc.assert(
+test('S5: presence converges within 16 s after any sequence of faults', async () => {
+  await fc.assert(
     fc.property(fc.array(fault, { maxLength: 20 }), (events) => {
       const simulation = new Simulation(3);
       for (const name of ROOMS) for (let i = 0; i < 3; i += 1) simulation.enter(name);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { roomIdOf } from '../../src/index.ts';
 import { closing } from '../../src/protocol/closing.ts';
@@ -200,7 +200,7 @@ test('S5: a starting instance holds its clients until it has discovered the othe
 
 const TYPES = 'beat leave remove open message closed verdict unsent send close'.split(' ');
 
-test('S8, S10: garbage on the backplane is reported once and disconnects no one', () => {
+test('S8, S10: garbage on the backplane is reported once and disconnects no one', async () => {
   const { simulation, home, owner, room } = apart();
   simulation.enter(room, owner);
   const channels = [...new Set(simulation.broker.published.map(({ channel }) => channel))];
@@ -218,7 +218,7 @@ test('S8, S10: garbage on the backplane is reported once and disconnects no one'
     fc.json(),
     almost.map((value) => String(JSON.stringify(value))),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...channels), text, (channel, garbage) => {
       simulation.broker.publish(channel, garbage);
       simulation.broker.deliver();

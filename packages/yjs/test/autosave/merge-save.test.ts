@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import * as Y from 'yjs';
 import { decodeBody, encodeBody, REPLY, REQUEST } from '../../src/autosave/body.ts';
@@ -71,7 +71,7 @@ test('Y60: a truncated or malformed body returns null', () => {
   for (const bytes of malformed) expect(mergeSave(stored, bytes), String(bytes)).toBeNull();
 });
 
-test('Y60: a damaged body never throws, or returns a document that cannot be loaded', () => {
+test('Y60: a damaged body never throws, or returns a document that cannot be loaded', async () => {
   const doc = documentWith('some text');
   doc.getText('text').delete(2, 2);
   doc.getMap('map').set('list', Y.Array.from([1, 'two']));
@@ -84,7 +84,7 @@ test('Y60: a damaged body never throws, or returns a document that cannot be loa
     const merged = mergeSave(stored, damaged);
     if (merged) expect(mergeSave(merged.stored, body)).not.toBeUndefined();
   };
-  fc.assert(fc.property(damage, isLoadable), { numRuns: 1000 });
+  await fc.assert(fc.property(damage, isLoadable), { numRuns: 1000 });
 });
 
 test('Y60: a wrong argument or a damaged document throws, instead of blaming the request', () => {
@@ -114,7 +114,7 @@ describe('a poll', () => {
     return updates;
   }
 
-  test('Y61: can be applied and has no deleted content, whatever update is stored', () => {
+  test('Y61: can be applied and has no deleted content, whatever update is stored', async () => {
     const updates = history();
     const isLikeLoading = (kept: Uint8Array[], seenCount: number, isLoaded: boolean) => {
       const [server, page] = [new Y.Doc(), new Y.Doc()];
@@ -142,7 +142,7 @@ describe('a poll', () => {
       expect(hasReached(page, Y.decodeStateVector(reply.stateVector))).toBe(true);
     };
     const inputs = [fc.subarray(updates), fc.nat(updates.length), fc.boolean()] as const;
-    fc.assert(fc.property(...inputs, isLikeLoading), { numRuns: 1000 });
+    await fc.assert(fc.property(...inputs, isLikeLoading), { numRuns: 1000 });
   });
 
   test('Y61: does not confirm an edit that is missing from the stored update', () => {

@@ -1,6 +1,6 @@
 // Tests `sharedSocket()` with the `node` option, at its limits, and with invalid input.
 import { join, memory } from '@doyen/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { sharedSocket } from '../../src/index.ts';
 import { CHANNEL, decode, encode, type Message } from '../../src/socket/messages.ts';
@@ -208,14 +208,14 @@ describe('bounds', () => {
   });
 });
 
-describe('invalid input', () => {
+describe('invalid input', async () => {
   const bytes = fc.oneof(
     fc.uint8Array({ maxLength: 12 }),
     fc.uint8Array({ max: 3, maxLength: 12 }),
     fc.constant(Uint8Array.of(1, 6, 255, 255, 255, 255, 15, 0)),
     fc.constant(Uint8Array.of(0, 0, 6, 255, 255, 255, 255, 15, 0)),
   );
-  const samples = fc.sample(bytes, { seed: 1, numRuns: 500 });
+  const samples = await fc.sample(bytes, { seed: 1, numRuns: 500 });
 
   it('Y40: malformed frames pass between a server and a socket unchanged', async () => {
     const office = new SimulatedOffice();

@@ -2,8 +2,9 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { Hocuspocus } from '@hocuspocus/server';
+import { Hocuspocus as Hocuspocus4 } from '@hocuspocus/server';
 import { docs, getYDoc, setupWSConnection } from '@y/websocket-server/utils';
+import { Hocuspocus } from 'hocuspocus-server-3';
 import { type WebSocket, WebSocketServer } from 'ws';
 import type * as Y from 'yjs';
 
@@ -36,8 +37,7 @@ export class SyncServer {
   }
 
   static async start(kind: ServerKind, pages?: RequestListener): Promise<SyncServer> {
-    // Version 4 needs Node 22, so it is loaded only when a test asks for it.
-    const Version4 = kind === 'hocuspocus-4' && (await import('hocuspocus-server-4')).Hocuspocus;
+    const Version4 = kind === 'hocuspocus-4' && Hocuspocus4;
     const server = new SyncServer(kind, (self) =>
       kind === 'y-websocket' ? yWebsocket(self) : hocuspocus(self, Version4),
     );
@@ -135,9 +135,7 @@ function yWebsocket(server: SyncServer): Backend {
   };
 }
 
-type Hocuspocus4 = typeof import('hocuspocus-server-4').Hocuspocus;
-
-function hocuspocus(server: SyncServer, Version4: Hocuspocus4 | false): Backend {
+function hocuspocus(server: SyncServer, Version4: typeof Hocuspocus4 | false): Backend {
   const instance = new (Version4 ? (Version4 as unknown as typeof Hocuspocus) : Hocuspocus)({
     quiet: true,
     async onAuthenticate({ token, requestHeaders, connectionConfig }) {
@@ -156,7 +154,7 @@ function hocuspocus(server: SyncServer, Version4: Hocuspocus4 | false): Backend 
     serve(socket, request) {
       if (!Version4) return instance.handleConnection(socket, request);
       const headers = { cookie: request.headers.cookie ?? '' };
-      const client = (instance as unknown as InstanceType<Hocuspocus4>).handleConnection(
+      const client = (instance as unknown as Hocuspocus4).handleConnection(
         socket,
         new Request(`http://host${request.url}`, { headers }),
       );

@@ -1,8 +1,8 @@
 import type { DoyenNode } from '@doyen/core';
 import { type Simulation, simulate } from '@doyen/core/testing';
-import { Hocuspocus } from '@hocuspocus/server';
 import { docs, getYDoc, setupWSConnection } from '@y/websocket-server/utils';
 import { HocuspocusProvider, HocuspocusProviderWebsocket } from 'hocuspocus-provider-3';
+import { Hocuspocus } from 'hocuspocus-server-3';
 import { onTestFinished, vi } from 'vitest';
 import type { Awareness } from 'y-protocols/awareness';
 import { WebsocketProvider } from 'y-websocket';

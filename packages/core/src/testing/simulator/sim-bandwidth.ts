@@ -112,7 +112,7 @@ export class SimWire implements FrameChannel {
 
     this.bufferedBytes -= bytes;
     this.#passedBytes += bytes;
-    for (let [frame] = this.#frames; frame && frame.length <= this.#passedBytes; ) {
+    for (let [frame] = this.#frames; frame && frame.length <= this.#passedBytes;) {
       this.#passedBytes -= frame.length;
       const message = this.#reassembler.push(frame);
       const lane = (frame[0] ?? 0) & 1 ? 'data' : 'control';

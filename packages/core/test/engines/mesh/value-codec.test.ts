@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import * as encoding from 'lib0/encoding';
 import { describe, expect, it, vi } from 'vitest';
 import { valueCodec } from '../../../src/engines/mesh/value-codec.ts';
@@ -42,8 +42,8 @@ describe('value codec', () => {
     expect(copy(Vector.of(1, 2))).toEqual(Float32Array.of(1, 2));
   });
 
-  it('L8: round-trips values like structuredClone()', () => {
-    fc.assert(
+  it('L8: round-trips values like structuredClone()', async () => {
+    await fc.assert(
       fc.property(values, (value) => {
         expect(copy(value)).toEqual(structuredClone(value));
       }),
@@ -75,7 +75,7 @@ describe('value codec', () => {
     for (const [value, message] of refused) expect(() => encode(value)).toThrow(message);
   });
 
-  it('L8: untrusted bytes decode or throw without hanging or polluting prototypes', () => {
+  it('L8: untrusted bytes decode or throw without hanging or polluting prototypes', async () => {
     const read = (bytes: Uint8Array) => {
       try {
         return decode(bytes);
@@ -86,13 +86,13 @@ describe('value codec', () => {
     };
     // Favor valid type tags so that many inputs nest deeply.
     const likely = fc.constantFrom(116, 117, 118, 119, 120, 122, 123, 124, 125, 126, 127, 1, 2, 36);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.oneof(likely, fc.nat(255))), (bytes) => {
         read(Uint8Array.from(bytes));
       }),
       { numRuns: 1000 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(values, fc.nat(), fc.nat(255), (value, at, byte) => {
         const bytes = encode(value);
         bytes[at % bytes.length] = byte;
@@ -112,10 +112,10 @@ describe('value codec', () => {
     read(Uint8Array.of(116, 255, 255, 255, 255, 15));
   });
 
-  it('L8: plain data has exactly the bytes of lib0, and a limit counts exactly those', () => {
+  it('L8: plain data has exactly the bytes of lib0, and a limit counts exactly those', async () => {
     const json = fc.jsonValue({ stringUnit: 'binary' });
     const isPlain = (value: unknown) => !/"(\$|__proto__)":/.test(JSON.stringify(value));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(json, fc.jsonValue()).filter(isPlain), (value) => {
         const bytes = encoding.encode((out) => encoding.writeAny(out, value as never));
         expect(valueCodec.encode(value, 'value', bytes.length)).toEqual(bytes);

@@ -11,7 +11,7 @@ const createLocks = () => ({
 
 let builtIn: ReturnType<typeof createLocks>;
 
-// The globals of Node 26, whichever version runs this. threads.io.test.ts uses the real ones.
+// The globals of Node 26. threads.io.test.ts uses the real ones.
 beforeEach(() => {
   builtIn = createLocks();
   vi.stubGlobal('navigator', Object.create({ userAgent: 'Node.js/26', locks: builtIn }));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Payloads } from '../../../src/features/service/protocol/payload.ts';
 import { state } from '../../../src/features/service/state.ts';
@@ -128,7 +128,7 @@ describe.each(ENGINES)('forged messages over the %s engine', (engine) => {
   }
 
   it("L8: nothing that a follower sends affects other members' calls or states", async () => {
-    const property = fc.asyncProperty(messages, async (forged) => {
+    const property = fc.property(messages, async (forged) => {
       const { sim, db } = await start();
       const victims = ['n1', 'n3'];
       const senders = victims.map((to) => hijack(sim, 'n2', to));
@@ -147,7 +147,7 @@ describe.each(ENGINES)('forged messages over the %s engine', (engine) => {
   });
 
   it('L8: whatever a leader sends, its callers continue with the next one', async () => {
-    const property = fc.asyncProperty(messages, async (forged) => {
+    const property = fc.property(messages, async (forged) => {
       const { sim, db } = await start();
       const send = hijack(sim, 'n1', 'n3');
       send({ ...CALL, type: 'opened' });
@@ -187,7 +187,10 @@ describe.each(ENGINES)('forged messages over the %s engine', (engine) => {
       'messages',
       'generation',
     ]) {
-      for (const value of [...fc.sample(odd, { numRuns: 30, seed: 1 }), Number.MAX_SAFE_INTEGER]) {
+      for (const value of [
+        ...(await fc.sample(odd, { numRuns: 30, seed: 1 })),
+        Number.MAX_SAFE_INTEGER,
+      ]) {
         send(CALL, { [field]: value });
       }
     }

@@ -4,7 +4,6 @@ import { transform } from 'esbuild';
 import { expect, test } from 'vitest';
 import { readSnippet } from '../../../../../test-support/snippet.mjs';
 
-// Node 20 collects a timeout that only `AbortSignal.any()` refers to, and it then never fires.
 test("a replica's request times out even if garbage is collected meanwhile", async () => {
   const job = readSnippet('docs/guide/edge-workers.md', 'function checkMail')
     .replace(/'https:.*?'/, 'url')

@@ -40,7 +40,7 @@ async function count(wins: number): Promise<number> {
   const store = indexedDbStore();
   let losses = 0;
   let previous: Uint8Array | null = null;
-  for (let won = 0; won < wins; ) {
+  for (let won = 0; won < wins;) {
     const next: Uint8Array = Uint8Array.of((previous?.[0] ?? 0) + 1);
     const outcome = await settled(store.write('k', next, previous));
     if (outcome === null) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SimFence } from '../../../src/testing/simulator/sim-fence.ts';
 
@@ -18,9 +18,9 @@ describe('SimFence', () => {
     );
   });
 
-  it('X1: the high-water mark never decreases', () => {
+  it('X1: the high-water mark never decreases', async () => {
     const uses = fc.array(fc.tuple(fc.nat(5), fc.constantFrom('x', 'y')));
-    fc.assert(
+    await fc.assert(
       fc.property(uses, (tokens) => {
         const fence = new SimFence('sim', (use) => ({ at: 0, ...use }));
         let highestEpoch = 0;

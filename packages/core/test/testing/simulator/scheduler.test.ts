@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Scheduler } from '../../../src/testing/simulator/scheduler.ts';
 
 describe('Scheduler', () => {
-  it('runs tasks in time order, breaking ties by scheduling order', () => {
+  it('runs tasks in time order, breaking ties by scheduling order', async () => {
     const times = fc.array(fc.nat(20), { maxLength: 60 });
-    fc.assert(
+    await fc.assert(
       fc.property(times, (planned) => {
         const scheduler = new Scheduler();
         const ran: [number, number][] = [];

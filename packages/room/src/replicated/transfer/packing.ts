@@ -22,7 +22,7 @@ export function pack(message: Uint8Array, sources: readonly Uint8Array[]): Uint8
     packedUntil = start + length;
   };
 
-  for (let at = 0; at + BLOCK_BYTES <= message.length; ) {
+  for (let at = 0; at + BLOCK_BYTES <= message.length;) {
     const run = findRun(message, at, packedUntil, sources);
     if (run) emit(run);
     // The two strides have no common divisor, so they line up within any run of 4 KiB.
@@ -39,7 +39,7 @@ export function unpack(packed: Uint8Array, sources: readonly Uint8Array[]): Uint
   const view = new DataView(packed.buffer, packed.byteOffset, packed.length);
   const pieces: Uint8Array[] = [];
   let size = 0;
-  for (let at = 0; at < packed.length; ) {
+  for (let at = 0; at < packed.length;) {
     const field = (index: number) => view.getUint32(at + 4 * index);
     const [literalBytes, source, offset, length] = [field(0), field(1), field(2), field(3)];
     const literal = packed.subarray(at + INSTRUCTION_BYTES, at + INSTRUCTION_BYTES + literalBytes);

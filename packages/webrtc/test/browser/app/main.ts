@@ -50,7 +50,7 @@ const page = {
   /** Blocks the page's thread for `ms`, starting in a later task. */
   blockSoon(ms: number) {
     setTimeout(() => {
-      for (const endMs = performance.now() + ms; performance.now() < endMs; );
+      for (const endMs = performance.now() + ms; performance.now() < endMs;);
     });
   },
   webrtc,

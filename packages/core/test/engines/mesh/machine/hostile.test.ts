@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isPlausibleEpoch, MAX_EPOCH } from '../../../../src/base/epoch.ts';
 import { decode, encode } from '../../../../src/engines/mesh/machine/wire/message.ts';
@@ -6,8 +6,8 @@ import { MAX_MEMBERS } from '../../../../src/engines/mesh/machine/wire/record.ts
 import { claim, deliver, events, hello, leads, lone, paired, record, view } from './bench.ts';
 
 describe('hostile bytes', () => {
-  it('M11: malformed bytes are a violation, change nothing and keep the link', () => {
-    fc.assert(
+  it('M11: malformed bytes are a violation, change nothing and keep the link', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
         const machine = paired();
         const before = view(machine);
@@ -26,8 +26,8 @@ describe('hostile bytes', () => {
     );
   });
 
-  it('M11: corrupted messages never throw', () => {
-    fc.assert(
+  it('M11: corrupted messages never throw', async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.nat(255), fc.nat(4), (at, value, kind) => {
         const machine = paired();
         const self = record();

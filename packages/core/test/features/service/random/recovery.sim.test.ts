@@ -80,7 +80,7 @@ describe.each(ENGINES)('a service after an outage (%s)', { timeout: TIMEOUT_MS }
       isDown = false;
       healthy = IDS.find((id) => id !== leaderOf(sim));
       const isServed = probe(async () => db?.ping());
-      for (const end = sim.now + RECOVERY_MS; !isServed() && sim.now < end; ) await sim.run(250);
+      for (const end = sim.now + RECOVERY_MS; !isServed() && sim.now < end;) await sim.run(250);
       expect(isServed()).toBe(true);
     },
   );
@@ -97,7 +97,7 @@ describe.each(ENGINES)('a service after an outage (%s)', { timeout: TIMEOUT_MS }
     for (const id of IDS.slice(1)) sim.hide(id);
     isDown = false;
     const isServed = probe(async () => db?.ping());
-    for (const end = sim.now + RECOVERY_MS; !isServed() && sim.now < end; ) await sim.run(250);
+    for (const end = sim.now + RECOVERY_MS; !isServed() && sim.now < end;) await sim.run(250);
     expect(isServed()).toBe(true);
   });
 

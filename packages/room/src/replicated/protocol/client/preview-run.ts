@@ -45,7 +45,7 @@ export class PreviewRun {
   /** Returns whether this run can stand for the target. If not, it must be discarded. */
   advanceTo({ base, calls, hasSucceeded }: RunTarget): boolean {
     const runs = this.#runs;
-    for (let run = runs[this.#endedCount]; run && run.call !== calls[0]; ) {
+    for (let run = runs[this.#endedCount]; run && run.call !== calls[0];) {
       if (hasSucceeded(run.call) !== run.hasSucceeded) return false;
       run = runs[++this.#endedCount];
     }

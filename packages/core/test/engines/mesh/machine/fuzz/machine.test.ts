@@ -79,7 +79,7 @@ class MachineTarget implements Target<Message> {
     for (let count = 0; count < TOMBSTONES; count += 1) this.#link(count % PEERS);
     for (let peer = 0; peer < PEERS; peer += 1)
       this.#machine.input(this.#now, (it) => it.linkDown(String(peer), 'failed'));
-    for (const end = this.#now + EVICTED_MS; this.#now < end; ) this.#pass(1_000);
+    for (const end = this.#now + EVICTED_MS; this.#now < end;) this.#pass(1_000);
     for (let peer = 0; peer < PEERS; peer += 1) this.#link(peer);
   }
 

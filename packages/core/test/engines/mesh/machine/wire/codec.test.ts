@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   CodecError,
@@ -82,8 +82,8 @@ const messages: fc.Arbitrary<Message> = fc.oneof(
 );
 
 describe('codec', () => {
-  it('M11: round-trips every message', () => {
-    fc.assert(
+  it('M11: round-trips every message', async () => {
+    await fc.assert(
       fc.property(messages, (message) => {
         expect(decode(encode(message))).toEqual(message);
       }),
@@ -91,8 +91,8 @@ describe('codec', () => {
     );
   });
 
-  it('M11: arbitrary bytes either decode or throw CodecError', () => {
-    fc.assert(
+  it('M11: arbitrary bytes either decode or throw CodecError', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (input) => {
         try {
           decode(input);
@@ -104,8 +104,8 @@ describe('codec', () => {
     );
   });
 
-  it('M11: rejects a message that is truncated or has trailing bytes', () => {
-    fc.assert(
+  it('M11: rejects a message that is truncated or has trailing bytes', async () => {
+    await fc.assert(
       fc.property(messages, (message) => {
         const whole = encode(message);
         for (let length = 0; length < whole.length; length++) {
@@ -117,8 +117,8 @@ describe('codec', () => {
     );
   });
 
-  it('M11: never reads outside the message in a shared buffer', () => {
-    fc.assert(
+  it('M11: never reads outside the message in a shared buffer', async () => {
+    await fc.assert(
       fc.property(messages, fc.nat(40), (message, cut) => {
         const whole = encode(message);
         const length = Math.max(0, whole.length - 1 - cut);
@@ -132,8 +132,8 @@ describe('codec', () => {
 
   it.each([{ sideSize: 1025 }, { nodeCount: 2 ** 53 }, { createdAt: 2 ** 53 }])(
     'E19: a remote weight of %o is rejected',
-    (weight) => {
-      const records = fc.sample(record, 1).map((valid) => ({ ...valid, ...weight }));
+    async (weight) => {
+      const records = (await fc.sample(record, 1)).map((valid) => ({ ...valid, ...weight }));
       expect(() => decode(encode({ type: 'records', records }))).toThrow('number exceeds');
     },
   );

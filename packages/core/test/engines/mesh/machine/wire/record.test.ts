@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import {
   compareRecords,
@@ -21,8 +21,8 @@ const records = fc.record({
 
 const merge = (a: MemberRecord, b: MemberRecord) => (compareRecords(a, b) >= 0 ? a : b);
 
-it('M2: merging records is commutative, associative and idempotent', () => {
-  fc.assert(
+it('M2: merging records is commutative, associative and idempotent', async () => {
+  await fc.assert(
     fc.property(records, records, records, (a, b, c) => {
       expect(merge(a, b)).toEqual(merge(b, a));
       expect(merge(merge(a, b), c)).toEqual(merge(a, merge(b, c)));
@@ -32,8 +32,8 @@ it('M2: merging records is commutative, associative and idempotent', () => {
   );
 });
 
-it('M2: records that compare equal are equal', () => {
-  fc.assert(
+it('M2: records that compare equal are equal', async () => {
+  await fc.assert(
     fc.property(records, records, (a, b) => {
       if (compareRecords(a, b) === 0) expect(a).toEqual(b);
     }),
@@ -41,8 +41,8 @@ it('M2: records that compare equal are equal', () => {
   );
 });
 
-it('M2: property order does not affect comparison', () => {
-  fc.assert(
+it('M2: property order does not affect comparison', async () => {
+  await fc.assert(
     fc.property(records, (record) => {
       const copy = Object.fromEntries(Object.entries(record).reverse()) as unknown as MemberRecord;
       expect(compareRecords(record, copy)).toBe(0);
@@ -50,8 +50,8 @@ it('M2: property order does not affect comparison', () => {
   );
 });
 
-it('M7: left overrides alive and dead unless their incarnation is higher', () => {
-  fc.assert(
+it('M7: left overrides alive and dead unless their incarnation is higher', async () => {
+  await fc.assert(
     fc.property(records, records, (a, b) => {
       const left = { ...a, status: 'left' as const };
       if (b.status === 'left' || b.status === 'replaced') return;

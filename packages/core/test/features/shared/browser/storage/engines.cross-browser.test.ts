@@ -28,7 +28,7 @@ describe.runIf(process.platform === 'linux').each([
     await leader.evaluate(async () => {
       page.api.writeLate().catch(() => undefined);
       await new Promise((resolve) => setTimeout(resolve, 500));
-      for (const end = performance.now() + 8000; performance.now() < end; );
+      for (const end = performance.now() + 8000; performance.now() < end;);
     });
     expect(await next.evaluate(() => page.succession)).toBe('stored');
     expect(await leader.evaluate(() => page.api.read())).toBe('confirmed');

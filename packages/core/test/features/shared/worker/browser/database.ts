@@ -136,7 +136,7 @@ export default expose(async (context: SharedContext<number>) => {
         let item = 0;
         const timer = setInterval(() => {
           if (item >= count) return emit(loop);
-          for (const last = item + 5000; item < last; ) emit(++item);
+          for (const last = item + 5000; item < last;) emit(++item);
         });
         return () => {
           clearInterval(timer);

@@ -110,7 +110,7 @@ const page = {
     await db.api.echo(0);
 
     if (shouldSpin) {
-      for (const end = performance.now() + ms; performance.now() < end; );
+      for (const end = performance.now() + ms; performance.now() < end;);
     } else {
       const request = new XMLHttpRequest();
       request.open('POST', `/wait?ms=${ms}`, false);

@@ -31,13 +31,7 @@ export interface Permit {
 
 /** Why a vote was denied. */
 export type Denial =
-  | 'epoch'
-  | 'voted'
-  | 'sticky'
-  | 'silent'
-  | 'evidence'
-  | 'config'
-  | 'not-a-voter';
+  'epoch' | 'voted' | 'sticky' | 'silent' | 'evidence' | 'config' | 'not-a-voter';
 
 export interface VoteMessage {
   readonly type: 'vote';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   BATCH,
@@ -51,9 +51,9 @@ const requestOf = (some: RequestVoteMessage['config']['voters']): RequestVoteMes
 });
 
 describe('ballot codec', () => {
-  it('M11: round-trips every voter message', () => {
+  it('M11: round-trips every voter message', async () => {
     const seen = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(ballots, (message) => {
         seen.add(message.type);
         expect(decodeBallot(encodeBallot(message))).toEqual(message);
@@ -72,8 +72,8 @@ describe('ballot codec', () => {
     expect(() => decodeBallot(padded)).toThrow(`message exceeds ${MAX_BALLOT_BYTES} bytes`);
   });
 
-  it('M11: rejects a voter message that is truncated or has trailing bytes', () => {
-    for (const message of fc.sample(ballots, { numRuns: 30, seed: 2 })) {
+  it('M11: rejects a voter message that is truncated or has trailing bytes', async () => {
+    for (const message of await fc.sample(ballots, { numRuns: 30, seed: 2 })) {
       const whole = encodeBallot(message);
       for (let length = 0; length < whole.length; length++) {
         expect(() => decodeBallot(whole.subarray(0, length))).toThrow(CodecError);
@@ -115,9 +115,9 @@ describe('ballot codec', () => {
     isRefused({ ...introduce, founders: ['a', 'a'] });
   });
 
-  it('M11: mutated bytes either decode without growing or throw CodecError', () => {
+  it('M11: mutated bytes either decode without growing or throw CodecError', async () => {
     const random = seededRandom(1 + BATCH, 0);
-    const wholes = fc.sample(ballots, { numRuns: 200, seed: 3 }).map(encodeBallot);
+    const wholes = (await fc.sample(ballots, { numRuns: 200, seed: 3 })).map(encodeBallot);
     let taken = 0;
     for (let round = 0; round < 20_000 * SCHEDULES; round++) {
       const whole = wholes[round % wholes.length] ?? new Uint8Array();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeBallot } from '../../../../../../src/engines/mesh/machine/election/by-vote/ballot-codec.ts';
 import { quorum } from '../../../../../../src/engines/mesh/quorum.ts';
@@ -45,8 +45,8 @@ describe('hostile voting messages', () => {
     expect(station.violations()).toEqual([]);
   });
 
-  it.each(ROLES)('M11, Q8: %s never throws on any message', (_, make) => {
-    fc.assert(
+  it.each(ROLES)('M11, Q8: %s never throws on any message', async (_, make) => {
+    await fc.assert(
       fc.property(fc.array(ballots, { minLength: 1, maxLength: 6 }), (messages) => {
         const station = make();
         for (const message of messages) {
@@ -61,25 +61,30 @@ describe('hostile voting messages', () => {
     );
   });
 
-  it.each(ROLES)('M11, Q8: %s never throws on corrupted, truncated or random bytes', (_, make) => {
-    const whole = [ask(5), vote(5), beat(5), ack(beat(5))].map((message) => encodeBallot(message));
-    fc.assert(
-      fc.property(fc.nat(3), fc.nat(), fc.nat(255), fc.uint8Array(), (kind, at, value, noise) => {
-        const station = make();
-        const bytes = Uint8Array.from(whole[kind] as Uint8Array);
-        bytes[at % bytes.length] = value;
-        station.hear(bytes);
-        station.hear(bytes.slice(0, at % bytes.length));
-        station.hear(noise);
-        station.run(2000);
-      }),
-      { numRuns: 100, seed: 5 },
-    );
-  });
+  it.each(ROLES)(
+    'M11, Q8: %s never throws on corrupted, truncated or random bytes',
+    async (_, make) => {
+      const whole = [ask(5), vote(5), beat(5), ack(beat(5))].map((message) =>
+        encodeBallot(message),
+      );
+      await fc.assert(
+        fc.property(fc.nat(3), fc.nat(), fc.nat(255), fc.uint8Array(), (kind, at, value, noise) => {
+          const station = make();
+          const bytes = Uint8Array.from(whole[kind] as Uint8Array);
+          bytes[at % bytes.length] = value;
+          station.hear(bytes);
+          station.hear(bytes.slice(0, at % bytes.length));
+          station.hear(noise);
+          station.run(2000);
+        }),
+        { numRuns: 100, seed: 5 },
+      );
+    },
+  );
 
-  it('M11, Q1: arbitrary stored bytes are rejected, and are neither used nor overwritten', () => {
+  it('M11, Q1: arbitrary stored bytes are rejected, and are neither used nor overwritten', async () => {
     const { elect } = quorum({ voters: ['me'] });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 1 }), (bytes) => {
         const machine = lone({ elect, hasStore: true });
         machine.input(0, (machine) => {

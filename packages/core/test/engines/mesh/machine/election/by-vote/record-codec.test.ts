@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   decodeRecord,
@@ -52,8 +52,8 @@ function sealed(...body: number[]): Uint8Array {
 const bodyOf = (record: VoterRecord) => [...encodeRecord(record, owner).subarray(0, -4)];
 
 describe('record codec', () => {
-  it('Q1: round-trips every record', () => {
-    fc.assert(
+  it('Q1: round-trips every record', async () => {
+    await fc.assert(
       fc.property(voterRecords, name, name, (record, cluster, id) => {
         expect(decodeRecord(encodeRecord(record, { cluster, id }), { cluster, id })).toEqual(
           record,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MAX_EPOCH } from '../../../../../../src/base/epoch.ts';
 import {
   MAX_CONFIG_VERSION,
