@@ -26,31 +26,8 @@ export interface TypedEventTarget<Events> extends Omit<EventTarget, EventTargetM
 
 type EventTargetMethod = 'addEventListener' | 'removeEventListener' | 'dispatchEvent';
 
-/**
- * Implements the `signal` option itself. Node.js 20 keeps the cleanup of only one listener per
- * target alive, so after a garbage collection the others would stay when their signals abort. A
- * destroyed Yjs provider would then keep answering messages.
- */
-export class AbortableEventTarget extends EventTarget {
-  override addEventListener(
-    type: string,
-    listener: EventListenerOrEventListenerObject | null,
-    options?: ListenerOptions,
-  ): void {
-    if (typeof options !== 'object' || !options?.signal) {
-      super.addEventListener(type, listener, options);
-      return;
-    }
-
-    const { signal, ...others } = options;
-    if (signal.aborted) return;
-    super.addEventListener(type, listener, others);
-    signal.addEventListener('abort', () => this.removeEventListener(type, listener, others));
-  }
-}
-
 /** The native `EventTarget`, with types. The runtime reports errors thrown by listeners. */
-export const TypedEventTarget = AbortableEventTarget as new <Events>() => TypedEventTarget<Events>;
+export const TypedEventTarget = EventTarget as new <Events>() => TypedEventTarget<Events>;
 
 /** A DOM event that carries the fields of a plain object. Used for events with a payload. */
 export class ReportEvent<Report extends { readonly type: string }> extends Event {
