@@ -2,8 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { EventEmitter, on } from 'node:events';
 import type { Server } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-// With the bare name, Vite would load a second copy beside the one that Node gives graphql-ws.
-import { buildSchema } from 'graphql/index.js';
+import { buildSchema } from 'graphql';
 import { useServer as serveGraphql } from 'graphql-ws/use/ws';
 import { WebSocketServer } from 'ws';
 import { ChatRoom } from '../common/chat-room.ts';
