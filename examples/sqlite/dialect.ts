@@ -14,10 +14,17 @@ type Execute = (statement: Statement) => Promise<QueryResult<unknown>>;
 type Lend = (use: (execute: Execute) => Promise<void>) => Promise<void>;
 type Connection = DatabaseConnection & { release(): void };
 
+class SharedSqliteAdapter extends SqliteAdapter {
+  // Otherwise Kysely adds a mutex of its own, which stays locked if a failover loses a connection.
+  override get supportsMultipleConnections() {
+    return true;
+  }
+}
+
 /** Plain Kysely code: a dialect for SQLite behind an asynchronous function. */
 export function asyncSqlite(lend: Lend): Dialect {
   return {
-    createAdapter: () => new SqliteAdapter(),
+    createAdapter: () => new SharedSqliteAdapter(),
     createIntrospector: (db) => new SqliteIntrospector(db),
     createQueryCompiler: () => new SqliteQueryCompiler(),
     createDriver: () => ({
