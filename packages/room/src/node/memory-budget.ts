@@ -2,11 +2,11 @@
 //
 // The heap's own statistics would not do: they include garbage, name no room, and rise only once it
 // is too late. So each room's memory is estimated, and what it is about to parse is counted first.
-import { getHeapStatistics } from 'node:v8';
 import type { Store } from '@doyen/core/store';
 import { footprintOfText } from '../replicated/value/footprint.ts';
 import { type MemoryRequest, type MemoryShare, OUT_OF_MEMORY } from '../server/memory.ts';
 import { heaviest, sum } from '../server/shares.ts';
+import { heapLimit } from './heap-limit.ts';
 
 export class MemoryBudget {
   readonly #heapBytes: number;
@@ -16,7 +16,7 @@ export class MemoryBudget {
   /** At least the `bytes` of all shares, so that most writes need not add them up. */
   #maxBytes = 0;
 
-  constructor(heapBytes = getHeapStatistics().heap_size_limit) {
+  constructor(heapBytes = heapLimit()) {
     this.#heapBytes = heapBytes;
   }
 
