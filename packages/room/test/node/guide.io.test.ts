@@ -95,7 +95,7 @@ const APP = `
 
 test("D31, D32: the guide's login, dashboard, backend and deletion work together", async (context) => {
   const withoutOwnImports = (code: string) => code.replace(/^import .* from '\.\/.*$/gm, '');
-  const backend = snippet('serviceToken,').replace(
+  const backend = snippet('function reserve(').replace(
     "'ws://127.0.0.1:3000/rooms'",
     "'ws://127.0.0.1:' + http.address().port + '/rooms'",
   );
