@@ -144,7 +144,7 @@ it('a key has its own rows, while another database is open', async () => {
   await bob.route(new URL('pglite.ts', site.local[0]).href, async (route) => {
     const response = await route.fetch();
     const keyed = "worker, { $1 })('staff/bob')";
-    const body = (await response.text()).replace(/worker, {\s*keyed: false,(.*?)}\)/s, keyed);
+    const body = (await response.text()).replace(/worker, {.*?(idempotent.*?)}\)/s, keyed);
     await route.fulfill({ response, body });
   });
 
