@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   Alarm,
   blobWorker,
@@ -59,6 +59,37 @@ describe('timers of a hidden page', () => {
     workers.push(worker);
     return worker;
   }
+
+  it("B3a: an alarm does not start a worker that has just failed for the page's node", () => {
+    timers.set(() => undefined, 1000);
+    workers[0]?.fail('blocked');
+    new Alarm(() => fired.push('alarm'), 1000);
+    vi.advanceTimersByTime(1000);
+    expect([workers.length, fired]).toEqual([1, ['alarm']]);
+  });
+
+  it('B3a: each later node learns of a blocked worker, and does not lengthen the wait', () => {
+    const now = vi.spyOn(performance, 'now').mockReturnValue(0);
+    onTestFinished(() => now.mockRestore());
+    for (const each of [timers, new WorkerTimer((why) => problems.push(why))]) {
+      each.set(() => undefined, 1000);
+      workers.at(-1)?.fail('blocked');
+    }
+    expect(problems).toHaveLength(2);
+
+    now.mockReturnValue(10_000);
+    timers.set(() => undefined, 1000);
+    expect(workers).toHaveLength(3);
+  });
+
+  it("B3a: once a later node's worker answers, the others use it too", () => {
+    timers.set(() => undefined, 1000);
+    workers[0]?.fail('offline');
+    new WorkerTimer((why) => problems.push(why)).set(() => undefined, 0);
+    workers[1]?.answer(1);
+    timers.set(() => undefined, 1000);
+    expect(workers[1]?.told).toHaveLength(2);
+  });
 
   it('B3: the worker fires them, and the plain timer does not fire again', () => {
     timers.set(() => fired.push('one'), 100.2);
