@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { Alarm } from '../../src/platform/worker-timer.ts';
+import { Alarm, blobWorker, setTimerWorker } from '../../src/platform/worker-timer.ts';
 
 /** A page that a test hides and shows. */
 class Page extends EventTarget {
@@ -44,6 +44,8 @@ beforeEach(() => {
   FakeWorker.made = [];
   vi.stubGlobal('document', page);
   vi.stubGlobal('Worker', FakeWorker);
+  // Another file's blocked worker would otherwise leave the page in its backoff.
+  setTimerWorker(blobWorker);
 });
 
 afterEach(() => {

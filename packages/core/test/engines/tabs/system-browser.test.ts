@@ -1,6 +1,9 @@
-import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { systemBrowser } from '../../../src/engines/tabs/system-browser.ts';
-import { WorkerTimer } from '../../../src/platform/worker-timer.ts';
+import { blobWorker, setTimerWorker, WorkerTimer } from '../../../src/platform/worker-timer.ts';
+
+// The backoff belongs to the page, which the tests of one process share.
+beforeEach(() => setTimerWorker(blobWorker));
 
 afterEach(() => {
   vi.useRealTimers();
