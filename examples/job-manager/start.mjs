@@ -42,10 +42,10 @@ function optionsOf(args) {
   }
 }
 
-/** Exits explicitly on signals so that the `exit` listeners clean up. */
+/** Exits explicitly on signals so that the `exit` listeners clean up, even if a second one arrives. */
 function endOnSignals() {
   for (const [signal, code] of Object.entries({ SIGINT: 130, SIGTERM: 143, SIGHUP: 129 })) {
-    process.once(signal, () => process.exit(code));
+    process.on(signal, () => process.exit(code));
   }
 }
 
