@@ -10,6 +10,7 @@ import { startWorkerd } from '../../../test-support/programs/workerd.mjs';
 import { readSnippet } from '../../../test-support/snippet.mjs';
 import { roomIdOf } from '../src/index.ts';
 import { RawSocket } from './raw-socket.ts';
+import { withShortPermissions } from './short-permissions.ts';
 
 /** Starts an app whose tokens are its users' names, and returns its origin. */
 async function startApp(): Promise<string> {
@@ -23,10 +24,12 @@ async function startApp(): Promise<string> {
   return `http://127.0.0.1:${(app.address() as AddressInfo).port}`;
 }
 
-test("S23: the guide's Worker admits each user only to their own clusters, and names a STUN server", async () => {
+const WORKER = readSnippet('docs/guide/signaling-operations.md', 'signalingRoom(');
+
+/** Returns a function that connects to a cluster's room. */
+async function startWorker(contents: string): Promise<(cluster: string) => RawSocket> {
   const origin = await startApp();
   const folder = mkdtempSync(path.join(tmpdir(), 'doyen-guide-'));
-  const contents = readSnippet('docs/guide/signaling-operations.md', 'signalingRoom(');
   const workerd = await startWorkerd({
     folder,
     source: { stdin: { contents, resolveDir: import.meta.dirname } },
@@ -37,10 +40,14 @@ test("S23: the guide's Worker admits each user only to their own clusters, and n
     await workerd.kill();
     rmSync(folder, { recursive: true });
   });
-  const connect = (cluster: string) =>
+  return (cluster) =>
     new RawSocket(`ws://127.0.0.1:${workerd.port}/v1/rooms/${roomIdOf(cluster)}`, {
       headers: { origin },
     });
+}
+
+test("S23: the guide's Worker admits each user only to their own clusters, and names a STUN server", async () => {
+  const connect = await startWorker(WORKER);
 
   for (const token of ['ada', 'bob']) {
     const { iceServers } = await connect(`mail-${token}`).enter({ token });
@@ -54,3 +61,10 @@ test("S23: the guide's Worker admits each user only to their own clusters, and n
     expect(await outsider.closed, token).toBe(code);
   }
 });
+
+test("S28a: the guide's Worker makes a connected user present a token again", async () => {
+  const connect = await startWorker(withShortPermissions(WORKER));
+  const member = connect('mail-ada');
+  await member.enter({ token: 'ada' });
+  expect(await member.closed).toBe(4408);
+}, 30_000);
