@@ -23,13 +23,18 @@ export async function* readAnswer(room: ChatRoom, cursor: number): AsyncGenerato
   }
 }
 
-/** Serves snapshots of the orders, and a WebSocket that replays them. */
-export function serveOrders(room: ChatRoom): Backend {
-  const toOrder = ({ seq, text }: Message) => ({ id: seq, item: text });
-
+/**
+ * Serves snapshots of the orders, and a WebSocket that replays their changes. By default, each
+ * message is a new order.
+ */
+export function serveOrders(
+  room: ChatRoom,
+  toOrder = ({ seq, text }: Message): { id: number } => ({ id: seq, seq, item: text }),
+): Backend {
   return {
     handle(_request, response) {
-      const list = room.read({ topic: 'general', after: 0 }).map(toOrder);
+      const changes = room.read({ topic: 'general', after: 0 }).map(toOrder);
+      const list = [...new Map(changes.map((order) => [order.id, order])).values()];
       response.end(JSON.stringify({ list, cursor: room.lastSeq }));
     },
     attach(server) {

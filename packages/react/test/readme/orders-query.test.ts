@@ -57,6 +57,17 @@ test('three components show each order once across route changes, from one snaps
   expect(snapshot).toHaveBeenCalledOnce();
 });
 
+test('an order that changes is replaced in the list', async () => {
+  render(app());
+  await allShow('tea');
+
+  server.add('ada', 'milk');
+  server.add('ada', 'green tea', 1);
+
+  await allShow('green tea,milk');
+  expect(snapshot).toHaveBeenCalledOnce();
+});
+
 test('the list stays current while no route shows it', async () => {
   const { rerender } = render(app({ route: '/help' }));
   await waitFor(() => expect(snapshot).toHaveResolved());

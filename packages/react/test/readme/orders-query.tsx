@@ -3,6 +3,11 @@ import { skipToken, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 import { load, type Order, orders } from './orders.ts';
 
+const upsert = (list: Order[], order: Order) =>
+  list.some(({ id }) => id === order.id)
+    ? list.map((old) => (old.id === order.id ? order : old))
+    : [...list, order];
+
 // Call this in any component. It reads the cache, and never fetches.
 export function useOrders(user: string) {
   return useQuery<Order[]>({ queryKey: ['orders', user], queryFn: skipToken });
@@ -19,7 +24,7 @@ export function SyncOrders({ user }: { user: string }) {
   };
 
   useOrders(user); // keeps the list in the cache while no route shows it
-  useListen(orders(user), (order) => write((list) => list && [...list, order]), {
+  useListen(orders(user), (order) => write((list) => list && upsert(list, order)), {
     onGap: ({ signal }) => load(user, signal, write),
     onError: setError,
   });

@@ -3,6 +3,7 @@ import { type FeedContext, sharedFeed } from '@doyen/core/shared';
 
 export interface Order {
   id: number;
+  seq: number;
   user: string;
   item: string;
 }
@@ -17,12 +18,16 @@ export const server = {
     this.failure = failure;
     changes.dispatchEvent(new Event('change'));
   },
-  add(user: string, item: string) {
-    this.log.push({ id: this.log.length + 1, user, item });
+  /** With the `id` of an earlier order, this changes that order. */
+  add(user: string, item: string, id?: number) {
+    const seq = this.log.length + 1;
+    this.log.push({ id: id ?? seq, seq, user, item });
     changes.dispatchEvent(new Event('change'));
   },
   async snapshot(user: string) {
-    return { list: this.log.filter((order) => order.user === user), cursor: this.log.length };
+    const own = this.log.filter((order) => order.user === user);
+    const latest = new Map(own.map((order) => [order.id, order]));
+    return { list: [...latest.values()], cursor: this.log.length };
   },
 };
 
@@ -37,7 +42,7 @@ export const orders = sharedFeed(
       }
 
       for (const order of server.log.slice(sent)) {
-        if (order.user === key) emit(order, order.id);
+        if (order.user === key) emit(order, order.seq);
       }
       sent = server.log.length;
     };

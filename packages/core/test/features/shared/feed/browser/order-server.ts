@@ -11,7 +11,7 @@ const ORDER_INTERVAL_MS = 20;
 export class OrderServer {
   /** How many connections arrived while the server was down. */
   refused = 0;
-  readonly #log: { id: number }[] = [];
+  readonly #log: { id: number; seq: number }[] = [];
   readonly #http = createServer();
   readonly #feeds = new WebSocketServer({ server: this.#http });
   readonly #sockets = new Set<Socket>();
@@ -99,7 +99,7 @@ export class OrderServer {
   }
 
   #addOrder(): void {
-    const order = { id: this.lastId + 1 };
+    const order = { id: this.lastId + 1, seq: this.lastId + 1 };
     this.#log.push(order);
     for (const feed of this.#feeds.clients) feed.send(JSON.stringify(order));
   }
