@@ -5,7 +5,7 @@ import { build } from 'esbuild';
 import { beforeEach, expect, test } from 'vitest';
 import { definition, type QuestionRoom } from '../questions.ts';
 
-type Reply = () => Response | Promise<Response>;
+type Reply = (init: RequestInit) => Response | Promise<Response>;
 
 const { outputFiles } = await build({
   entryPoints: [fileURLToPath(new URL('../host.ts', import.meta.url))],
@@ -21,6 +21,11 @@ const networkError = () => Promise.reject(new TypeError('Failed to fetch'));
 const tokenRefused = () => Promise.reject(Object.assign(new Error(), { name: 'SignedOutError' }));
 const hang = () => new Promise<never>(() => undefined);
 const slowly = (ms: number) => () => sim.sleep(ms).then(() => Response.json({ answer: 'Yes' }));
+
+const onlyPost =
+  (reply: Reply): Reply =>
+  (init) =>
+    init.method === 'POST' ? reply(init) : status(405)();
 
 let sim: Simulation;
 let guest: QuestionRoom;
@@ -86,6 +91,62 @@ test.each([
   await ask('question', 0);
   await sim.runUntil(() => answers()[0] === 'Yes', { withinMs });
   expect(sendersOf('question').at(-1)).toBe('b');
+});
+
+test.each([
+  { name: 'a 500', reply: status(500), withinMs: 45_000 },
+  { name: 'a network error', reply: networkError, withinMs: 45_000 },
+  { name: 'no response', reply: hang, withinMs: 140_000 },
+])('a host that gets $name only for POST is replaced', async ({ reply, withinMs }) => {
+  replies = { a: onlyPost(reply) };
+  await ask('question', 0);
+  await sim.runUntil(() => answers()[0] === 'Yes', { withinMs });
+  expect(sendersOf('question').at(-1)).toBe('b');
+});
+
+test('questions that keep arriving reach the only host whose POST works', async () => {
+  replies = { a: onlyPost(status(500)), b: onlyPost(status(500)) };
+  for (let count = 0; count < 30; count += 1) await ask('question', 3000);
+  expect(answers()).toEqual(Array(30).fill('Yes'));
+});
+
+test.each([
+  { name: 'in a quiet room', next: undefined },
+  { name: 'between questions that are answered', next: 'good' },
+  { name: 'as do all that follow it', next: 'bad' },
+])('a question that fails everywhere, $name, rarely moves the job', async ({ next }) => {
+  const { leadership } = sim.node('c');
+  const { epoch } = leadership;
+  replies = { bad: status(500) };
+  await ask('bad', 0);
+
+  for (let minute = 0; minute < 20; minute += 1) {
+    await sim.run(59_000);
+    if (next) await ask(next, 1000);
+    if (next === 'good') expect(answers().at(-1)).toBe('Yes');
+  }
+
+  expect(new Set(sendersOf('bad'))).toEqual(new Set(['a', 'b', 'c']));
+  // Once for each member, and then every ten minutes.
+  expect(leadership.epoch - epoch).toBeLessThanOrEqual(4);
+});
+
+test('a host whose POST still fails after an outage is replaced again', async () => {
+  replies = { question: status(500) };
+  await ask('question', 180_000);
+
+  replies = { [String(sim.node('c').leadership.current?.id)]: onlyPost(status(500)) };
+  await sim.runUntil(() => answers()[0] === 'Yes', { withinMs: 630_000 });
+});
+
+test('a sole host keeps its job while a question fails', async () => {
+  await Promise.all([sim.node('a').leave(), sim.node('b').leave(), sim.run(5000)]);
+  const { leadership } = sim.node('c');
+  const { epoch } = leadership;
+
+  replies = { bad: status(500) };
+  await ask('bad', 180_000);
+  expect(leadership).toMatchObject({ isSelf: true, epoch });
 });
 
 test('a host is replaced although new questions keep arriving', async () => {
@@ -193,7 +254,7 @@ function open(member: string): QuestionRoom {
   const { initial, ...options } = definition;
   const room = replicated(node, 'questions', initial, { ...options, user: member });
   void node.leadership.lead((term) => answerQuestions(room, term));
-  return room as QuestionRoom;
+  return Object.assign(room, { node }) as QuestionRoom;
 }
 
 /** The server needs the page's user, to refuse a tab that now has another person's cookie. */
@@ -201,14 +262,15 @@ function userIn(url: string): string {
   return String(new URL(url, 'http://localhost').searchParams.get('user'));
 }
 
-function fetchAs(member: string, { body, signal }: RequestInit): Promise<Response> {
+function fetchAs(member: string, init: RequestInit): Promise<Response> {
+  const { body, signal } = init;
   const text = String(body);
   requests.push({ member, text });
 
   const reply = replies[member] ?? replies[text] ?? slowly(0);
   return new Promise((resolve, reject) => {
     signal?.addEventListener('abort', () => reject(signal.reason));
-    Promise.resolve(reply()).then(resolve, reject);
+    Promise.resolve(reply(init)).then(resolve, reject);
   });
 }
 
