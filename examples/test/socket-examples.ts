@@ -39,6 +39,7 @@ const SNIPPET_SCOPE = `
   const base = location.origin.replace('http', 'ws');
   const button = document.createElement('button');
   globalThis.gaps = 0;
+  globalThis.userId = 'ada';
   const refetch = () => gaps++;
   const item = document.querySelector('li');
   const render = (value) => (item.textContent = [value].flat().at(-1));

@@ -38,7 +38,7 @@ const PROBE = `
     }
   };
   if (role === 'worker') new BroadcastChannel('run').onmessage = ({ data }) => (0, eval)(data);
-  Object.assign(globalThis, { logOut: {}, render() {}, statuses: [], heard: [] });
+  Object.assign(globalThis, { userId: 'ada', logOut: {}, render() {}, statuses: [], heard: [] });
 `;
 /** Notes each status that the page's subscriber sees, without being a subscriber itself. */
 const MAIN = `${recipe('main.ts')}

@@ -29,6 +29,7 @@ const IMPORT = `import { shared } from '@doyen/core/shared';`;
 const LISTENING = `const button = document.body, refetch = () => render('gap');
   const render = (message) => { rendered = [...(rendered ?? []), message]; };
   const console = { ...globalThis.console, log: render, warn: refetch };`;
+const listeningAs = (user: string) => `${LISTENING} globalThis.userId = '${user}';`;
 const output = (tab: Page) => expect.poll(() => tab.evaluate(() => rendered), EVENTUALLY);
 
 beforeAll(async () => {
@@ -195,7 +196,7 @@ it("the README's chat keeps one socket for all tabs, across a failover", async (
   });
   const url = `ws://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const snippet = readSnippet('README.md', "shared('chat'").replace('wss://example.com', url);
-  await write('feed.ts', `${LISTENING}\n${snippet}`);
+  await write('feed.ts', `${listeningAs('ada')}\n${snippet}`);
   const leader = await open('feed.ts');
   await output(leader).toEqual(['greeting 1']);
   const followers = [await open('feed.ts'), await open('feed.ts')];
@@ -218,8 +219,8 @@ it("the README's chat gives Bob a socket of his own beside Ada's tab", async () 
   });
   const url = `ws://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const snippet = readSnippet('README.md', "shared('chat'").replace('wss://example.com', url);
-  await write('ada.ts', `${LISTENING}\n${snippet}`);
-  await write('bob.ts', `${LISTENING}\n${snippet.replace("'ada'", "'bob'")}`);
+  await write('ada.ts', `${listeningAs('ada')}\n${snippet}`);
+  await write('bob.ts', `${listeningAs('bob')}\n${snippet}`);
 
   const ada = await open('ada.ts');
   await output(ada).toEqual(['for ada']);
@@ -241,10 +242,11 @@ it("the guide's chat escapes its key and keeps its messages across a reconnect",
     socket.send(String(url));
     socket.on('message', (text) => socket.send(String(text), () => socket.close()));
   });
-  const snippet = readSnippet('docs/guide/websocket.md', "shared('chat'")
-    .replace('wss://example.com', `ws://127.0.0.1:${(server.address() as AddressInfo).port}`)
-    .replaceAll("'ada'", "'a&b'");
-  await write('chat.ts', `${LISTENING}\n${snippet}`);
+  const snippet = readSnippet('docs/guide/websocket.md', "shared('chat'").replace(
+    'wss://example.com',
+    `ws://127.0.0.1:${(server.address() as AddressInfo).port}`,
+  );
+  await write('chat.ts', `${listeningAs('a&b')}\n${snippet}`);
   const tab = await open('chat.ts');
   const greeting = '/chat?user=a%26b';
   await output(tab).toEqual([greeting]);
