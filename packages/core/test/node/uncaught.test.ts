@@ -83,6 +83,16 @@ it("J11: reports a factory's own error", async () => {
   expect(reportError.mock.calls).toEqual([[BUG]]);
 });
 
+it("J11: reports an error that all of a resource's keys share once, in each test", async () => {
+  const resourceOf = shared(`uncaught-${++count}`, bug);
+  for (const reports of [1, 2]) {
+    const { pass } = fakeTabsAndTime();
+    for (let key = 0; key < 50; key += 1) resourceOf(`${key}`).subscribe(() => undefined);
+    await pass(20_000);
+    expect(reportError).toHaveBeenCalledTimes(reports);
+  }
+});
+
 it('J11a: an outage is not a bug, even if the factory throws during it', async () => {
   fakeTabsAndTime();
   let attempts = 0;

@@ -42,7 +42,7 @@ export function fakeTabs(): FakeTabs {
     override(testDouble, { join: page.join }),
     () => {
       page.close();
-      for (const { resources } of registry.values()) for (const each of resources) each.reset();
+      for (const family of registry.values()) family.reset();
     },
   ];
   const cleanUp = (): void => {
