@@ -99,12 +99,12 @@ describe.each(MODES)("a job's version (%s)", (mode) => {
     },
   );
 
-  it('J9: a failing job takes turns only among the highest version', async () => {
+  it('J9d: a failing job reaches older code only once it has failed on each newer member', async () => {
     const { sim, broken, starts, lead } = await start(mode);
     for (const id of IDS) lead(id, id >= 'n4' ? 2 : 1);
     broken.add('n4').add('n5');
-    await sim.run(5 * MINUTE);
-    expect(new Set(starts.slice(1))).toEqual(new Set(['n4', 'n5']));
+    await sim.run(MINUTE);
+    expect([...new Set(starts.slice(1))]).toEqual(['n4', 'n5', expect.stringMatching(/n[123]/)]);
   });
 
   it('J9: the old code runs again once the newer call is canceled, or is rolled back', async () => {

@@ -103,6 +103,10 @@ export class ScriptedMachine {
     this.#input('receive', peer, bytes.length);
   }
 
+  jobStatusOf(): undefined {
+    return undefined;
+  }
+
   setJobStatus(): void {
     return;
   }

@@ -24,7 +24,8 @@ async function setUp() {
   const leader = await time.finish(page.use(feed));
   const heard: unknown[] = [];
   const stop = feed.listen((event) => heard.push(event), { onGap: () => heard.push('gap') });
-  await time.pass(100);
+  const isReady = () => feed.getSnapshot().status === 'ready';
+  for (let step = 0; step < 20 && !isReady(); step += 1) await time.pass(50);
   const emit = (event: unknown) => runs.at(-1)?.emit(event);
   return { ...time, feed, page, leader, runs, heard, stop, emit };
 }

@@ -12,7 +12,9 @@ it.each(SEEDS)(
   { timeout: TIMEOUT_MS },
   async (seed) => {
     const browser = seed % 2 ? 'chromium' : 'webkit';
-    const feed = simulateFeed({ seed, browser, nodes: 4 });
+    const versions = seededRandom(seed, 97);
+    const nextVersion = () => (seed % 3 ? 0 : Math.floor(3 * versions()));
+    const feed = simulateFeed({ seed, browser, nodes: 4 }, nextVersion);
     const { sim, server, seen, heard, leader, context } = feed;
     const topics = simulateTopics(feed, seededRandom(seed, 98));
     const pick = <T>(choices: readonly T[]) => choices[Math.floor(random() * choices.length)] as T;

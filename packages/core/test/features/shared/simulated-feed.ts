@@ -12,7 +12,7 @@ export type Seen = number | 'gap' | `value ${number}`;
  * Simulated tabs that share a connection to a server, which numbers its messages and replays them
  * from a cursor. The factory emits each message, and publishes its number as the cursor.
  */
-export function simulateFeed(options: Partial<SimulateOptions> = {}) {
+export function simulateFeed(options: Partial<SimulateOptions> = {}, nextVersion = () => 0) {
   const listen = vi.spyOn(environment, 'listen').mockReturnValue();
   const warn = vi.spyOn(console, 'warn').mockReturnValue();
   onTestFinished(() => {
@@ -53,22 +53,27 @@ export function simulateFeed(options: Partial<SimulateOptions> = {}) {
     let value: unknown = 0;
     seen.set(node.id, list);
     const factory = (context: HostContext) => connect(node, context);
-    const participant = new Participant(node, { ...DEFINITION, factory }, '', {
-      onEvent(event) {
-        list.push(event as number);
-        onEvent(node.id);
+    const participant = new Participant(
+      node,
+      { ...DEFINITION, factory, version: nextVersion() },
+      '',
+      {
+        onEvent(event) {
+          list.push(event as number);
+          onEvent(node.id);
+        },
+        onGap: () => list.push('gap'),
+        onChange(snapshot) {
+          if (snapshot.value !== value) list.push(`value ${snapshot.value as number}`);
+          value = snapshot.value;
+        },
+        isRejoining: false,
       },
-      onGap: () => list.push('gap'),
-      onChange(snapshot) {
-        if (snapshot.value !== value) list.push(`value ${snapshot.value as number}`);
-        value = snapshot.value;
-      },
-      isRejoining: false,
-    });
+    );
     participants.set(node.id, participant);
   }
 
-  const sim = simulate({ engine: 'tabs', seed: 1, candidate: false, started, ...options });
+  const sim = simulate({ engine: 'tabs', seed: 1, started, ...options });
   const leader = () => sim.awake.find((id) => sim.node(id).leadership.isSelf) as string;
   return {
     sim,

@@ -8,6 +8,7 @@ const REFUSALS = {
   'before it opens': (context: SharedContext) => lose(context),
   'right after it opens': (context: SharedContext) => void setTimeout(lose, 100, context),
 };
+const LATE_MS = [3000, 10_000];
 
 /** Tabs whose server refuses those for whose index `server.refuses` returns `true`. */
 async function setUp(count: number, refuse: (context: SharedContext) => void) {
@@ -61,11 +62,27 @@ describe.each(Object.entries(REFUSALS))('a server that refuses a connection %s',
   }, 30_000);
 });
 
+it.each(LATE_MS)(
+  'H6b: a tab that the server drops %i ms after each opening gives way',
+  async (ms) => {
+    const { server, pass, leader, statuses } = await setUp(3, (context) => {
+      setTimeout(lose, ms, context);
+    });
+    server.refuses = (index) => index === 0;
+    server.drop();
+
+    await pass(35_000 + ms + 1000);
+    expect([leader(), statuses()]).toEqual([2, new Set(['ready'])]);
+    await pass(120_000);
+    expect(new Set(server.epochs).size).toBe(2);
+  },
+);
+
 it('H6b: a connection that keeps being dropped after it has worked stays in its tab', async () => {
   const { server, pass } = await setUp(3, lose);
-  for (let drop = 0; drop < 30; drop += 1) {
+  for (let drop = 0; drop < 8; drop += 1) {
     server.drop();
-    await pass(4000);
+    await pass(21_000);
   }
   expect(new Set(server.epochs).size).toBe(1);
 });

@@ -37,10 +37,11 @@ export const PROFILE_COUNT = PROFILES.length;
  * Runs a job under random faults, and judges only what its user wants: a minute after the last
  * fault, exactly one member that wants the job runs it, and planned exits never overlap.
  *
+ * @param options - Each member that starts gets one of `versionCount` versions.
  * @returns What went wrong, and the simulation.
  */
-export async function runSchedule(mode: Mode, seed: number) {
-  const schedule = new Schedule(mode, seed);
+export async function runSchedule(mode: Mode, seed: number, { versionCount = 1 } = {}) {
+  const schedule = new Schedule(mode, seed, versionCount);
   await schedule.run();
   return { problems: [...schedule.problems], sim: schedule.sim };
 }
@@ -57,9 +58,15 @@ class Schedule implements Workplace {
   isSignalingDown = false;
   readonly #ids: string[];
   readonly #profile: (typeof PROFILES)[number];
+  readonly #isMixed: boolean;
+  readonly #nextVersion: () => number;
   #lastFaultEndsAt = 0;
 
-  constructor(mode: Mode, seed: number) {
+  constructor(mode: Mode, seed: number, versionCount: number) {
+    // These have dice of their own, so that a seed has the same faults with and without versions.
+    const versions = new Dice(seed + 1);
+    this.#nextVersion = () => versions.below(versionCount);
+    this.#isMixed = versionCount > 1;
     this.mode = mode;
     this.dice = new Dice(seed);
     this.#profile = PROFILES[seed % PROFILES.length] as (typeof PROFILES)[number];
@@ -98,6 +105,10 @@ class Schedule implements Workplace {
     if (name === 'exits' && wanting.length > 1)
       this.broken.add((wanting.find((worker) => worker.isRunning) ?? dice.pick(wanting)).node.id);
     await sim.run(RECOVERY_MS);
+    if (this.broken.size > 0 && this.#isMixed) {
+      await this.#checkRetrials();
+      return;
+    }
     for (let sample = 0; sample < 10; sample += 1) {
       this.#check();
       await sim.run(1000);
@@ -108,7 +119,12 @@ class Schedule implements Workplace {
     const { sim, dice } = this;
     const node = sim.add(id);
     if (this.isSignalingDown) for (const other of sim.ids) if (other !== id) sim.net.cut(id, other);
-    const worker = new Worker(this, node, dice.pick([0, 1000, MAX_CLEANUP_MS]));
+    const worker = new Worker(
+      this,
+      node,
+      dice.pick([0, 1000, MAX_CLEANUP_MS]),
+      this.#nextVersion(),
+    );
     this.workers.push(worker);
     this.after(dice.pick([0, 0, 1500]), () => worker.isPresent && worker.lead());
   }
@@ -156,6 +172,17 @@ class Schedule implements Workplace {
     for (const { node, rejection } of workers) {
       if (rejection) this.#report(`lead() rejected on ${node.id}: ${rejection}`);
     }
+  }
+
+  /** Newer code that is broken gets a few more turns, none of which stops the job for long. */
+  async #checkRetrials(): Promise<void> {
+    const { sim, workers } = this;
+    let idleMs = 0;
+    for (let elapsed = 0; elapsed < 5 * RECOVERY_MS; elapsed += 1000) {
+      await sim.run(1000);
+      if (workers.every(({ polledAt }) => polledAt < sim.now - 2 * POLL_MS)) idleMs += 1000;
+    }
+    if (idleMs > 2 * RETRIAL_MS) this.#report(`a healthy member was left idle for ${idleMs} ms`);
   }
 
   #report(problem: string): void {
@@ -283,6 +310,8 @@ function partition(schedule: Schedule): void {
 }
 
 const MAX_CLEANUP_MS = 4000;
+/** A turn, with the cleanup before it and the last backoff. Two fit into five minutes. */
+const RETRIAL_MS = 10_000 + MAX_CLEANUP_MS + 6000;
 const FAULTS_MS = 60_000;
 const RECOVERY_MS = 60_000;
 /** The work's `drainMs`, the store's last write, the goodbye and the restart. */

@@ -24,14 +24,16 @@ export class Worker {
   rejection: string | null = null;
   readonly #place: Workplace;
   readonly #cleanupMs: number;
+  readonly #version: number;
   #call: AbortController | null = null;
   #isCrashed = false;
   #isLeaving = false;
 
-  constructor(place: Workplace, node: SimNode, cleanupMs: number) {
+  constructor(place: Workplace, node: SimNode, cleanupMs: number, version: number) {
     this.node = node;
     this.#place = place;
     this.#cleanupMs = cleanupMs;
+    this.#version = version;
   }
 
   lead(): void {
@@ -40,7 +42,7 @@ export class Worker {
     const { signal } = this.#call;
     const fences = [{ open: (token: Term['token']) => this.#openFence(token) }];
     this.node.leadership
-      .lead((term) => this.#work(term), { signal, fences })
+      .lead((term) => this.#work(term), { signal, fences, version: this.#version })
       .catch((error) => {
         if (!signal.aborted) this.rejection = String(error);
       });

@@ -263,6 +263,39 @@ describe.each(['origin', 'insecureOrigin'] as const)('on the %s', (origin) => {
   });
 });
 
+it('H3: an older tab takes over from a newer one that hangs, and keeps leading when it wakes', async () => {
+  const a = await subscribe('a', { version: 1 });
+  const b = await subscribe('b', { version: 2 });
+  await shows(b, { isLeader: true });
+  await add(a, 3);
+
+  const unblock = await hang(b);
+  await shows(a, { status: 'ready', isLeader: true, value: 3 });
+  await unblock();
+  await shows(b, { status: 'ready', isLeader: false });
+  expect(await who(b)).toBe('a');
+
+  await b.close();
+  expect(await who(await open('c', { version: 2 }))).toBe('c');
+});
+
+it('H3: an older tab takes over from a newer one whose factory keeps throwing', async () => {
+  const a = await subscribe('a', { version: 1 });
+  const b = await subscribe('b', { version: 2, isBroken: true });
+  await shows(b, { status: 'error', isLeader: true });
+  expect(await who(a)).toBe('a');
+  await shows(b, { status: 'ready', isLeader: false });
+});
+
+it('L15: a tab that opens beside a hung leader without a value does not wait for one', async () => {
+  const a = await subscribe('a');
+  const b = await open('b');
+  const unblock = await hang(a);
+  // Waiting for a value would take 13 s.
+  expect(await b.evaluate(() => app.settle(counter.api.who({ timeoutMs: 9000 })))).toBe('b');
+  await unblock();
+});
+
 it('H3: a tab that catches up with the highest version is no longer outdated', async () => {
   const [a] = [await subscribe('a'), await subscribe('b', { version: 1 })];
   await shows(a, { isOutdated: true });

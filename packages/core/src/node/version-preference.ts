@@ -1,0 +1,169 @@
+import type { Member } from '../base/member.ts';
+import { pause } from '../base/promise.ts';
+import type { HandoverReason } from '../base/reasons.ts';
+import type { Engine, EngineEvent } from './engine.ts';
+import type { LeaderChangeEvent } from './event.ts';
+import type { Feature, FeatureHost, Proposal } from './feature.ts';
+import type { JobPlacement } from './job-placement.ts';
+
+/**
+ * Prefers the highest `version` among the members that have no failed turn (J9).
+ *
+ * A member that cannot hold the work publishes a failed turn, as one whose job keeps throwing does.
+ * Older code then runs until {@link JobPlacement} has forgotten that turn.
+ */
+export class VersionPreference implements Feature {
+  /**
+   * What a member has passed to `lead()`, or `undefined` if it does not want to run the work.
+   * `shared()` owns its node, and replaces this.
+   */
+  versionOf: (member: Member) => number | undefined;
+  readonly #engine: Engine;
+  readonly #placement: JobPlacement;
+  readonly #handover: FeatureHost['handover'];
+  /**
+   * When a member that has been silent can be offered leadership again, by instance. For a leader
+   * that was replaced, it is `Infinity` until that member answers.
+   */
+  readonly #steadyAt = new Map<string, number>();
+  #termStartedAt = 0;
+
+  constructor(
+    engine: Engine,
+    placement: JobPlacement,
+    handover: FeatureHost['handover'],
+    versionOf: VersionPreference['versionOf'],
+  ) {
+    this.#engine = engine;
+    this.#placement = placement;
+    this.#handover = handover;
+    this.versionOf = versionOf;
+  }
+
+  onEvent(event: EngineEvent): void {
+    const { platform, wakingMs = 0 } = this.#engine;
+    if (event.type === 'termstart') {
+      this.#termStartedAt = platform.now();
+    } else if (event.type === 'memberalive') {
+      this.#steadyAt.set(event.member.instance, platform.now() + wakingMs);
+    } else if (event.type === 'memberleave') {
+      this.#steadyAt.delete(event.member.instance);
+    } else if (event.type === 'jobchange' && this.#placement.isStuck) {
+      // An older member may be the first that could take over from stuck work.
+      this.giveWay();
+    }
+
+    // A leader that wakes up answers before it learns that its turn has failed, and would get the
+    // work straight back.
+    for (const [instance, steadyAt] of this.#steadyAt) {
+      if (steadyAt < Infinity) continue;
+      const member = this.#engine.members.find((each) => each.instance === instance);
+      if (member && this.#engine.responseTimeoutMs(member.id) > 0) {
+        this.#steadyAt.set(instance, platform.now() + Math.max(wakingMs, LISTING_MS));
+      }
+    }
+  }
+
+  /**
+   * Counts a failed turn if this node has hung or been cut off as the leader. A clean handover,
+   * such as that of a page that freezes, costs nothing and does not count.
+   */
+  onSuccession({ id, reason }: Predecessor, successor: Member): void {
+    const former = this.#engine.members.find((member) => member.id === id);
+    if (former && this.isNewer(former) && reason === 'silent')
+      this.#steadyAt.set(former.instance, Infinity);
+
+    const isLost = former?.link === 'self' && (reason === 'silent' || reason === 'merged');
+    // A page that has just loaded can lead alone before it meets the others.
+    const isNewcomer = reason === 'merged' && this.#engine.isFromOtherSide?.(successor.instance);
+    if (isLost && !isNewcomer) this.giveWay();
+  }
+
+  /** This node cannot hold the work, so older members may have it, if there are any. */
+  giveWay(): void {
+    if (this.#engine.members.some((member) => this.compare(member) < 0))
+      this.#placement.onTurnFailed();
+  }
+
+  /** An outdated leader hands over without starting its old code. */
+  recovery(): Promise<void> | undefined {
+    const engine = this.#engine;
+    // A new leader vetoes everyone until they have listed their services.
+    const isNewTerm = engine.platform.now() < this.#termStartedAt + LISTING_MS;
+    const isWaiting = this.#preferred.some((member) =>
+      isNewTerm
+        ? member.candidate && engine.responseTimeoutMs(member.id) > 0
+        : this.#canTakeOver(member),
+    );
+    if (!isWaiting) return undefined;
+
+    // A member can become viable without an event, and the policy would notice that seconds later.
+    this.#handover.review();
+    return pause(engine.platform, RECHECK_MS);
+  }
+
+  propose(): Proposal | undefined {
+    const versionOf = (member: Member) => this.versionOf(member) ?? 0;
+    const preferred = this.#preferred.sort((a, b) => versionOf(b) - versionOf(a));
+    if (preferred.length === 0) return undefined;
+
+    // The work is held back for these, so the usual backoff would be an outage.
+    const able = preferred.filter((member) => this.#canTakeOver(member));
+    if (able.length > 0) return { reason: REASON, targets: able, maxBackoffMs: MAX_BACKOFF_MS };
+    // The policy asks again every few seconds, by when a member that is waking up is steady.
+    return { reason: REASON, targets: preferred.filter((each) => this.#isSteady(each)) };
+  }
+
+  veto(member: Member, reason: HandoverReason): string | undefined {
+    const self = this.#self;
+    const isGivingWay = self && this.#hasFailed(self) && REPAIRS.includes(reason);
+    return this.compare(member) < 0 && !isGivingWay ? 'it has a lower version' : undefined;
+  }
+
+  isNewer(member: Member): boolean {
+    return this.compare(member) > 0;
+  }
+
+  /** Positive if `member` is newer than `other`, and 0 unless both want the work. */
+  compare(member: Member, other = this.#self): number {
+    const otherVersion = other && this.versionOf(other);
+    return otherVersion === undefined ? 0 : (this.versionOf(member) ?? otherVersion) - otherVersion;
+  }
+
+  get #self(): Member | undefined {
+    return this.#engine.members.find(({ link }) => link === 'self');
+  }
+
+  /** The newer members that should have the work. */
+  get #preferred(): Member[] {
+    const self = this.#self;
+    // This runs before each call to a service, and most nodes with services have no version.
+    if (!self || this.versionOf(self) === undefined) return [];
+    return this.#engine.members.filter(
+      (member) => this.compare(member, self) > 0 && !this.#hasFailed(member),
+    );
+  }
+
+  #hasFailed(member: Member): boolean {
+    return this.#placement.statusOf(member).failedTurns > 0;
+  }
+
+  /** A transfer to a member that has only just answered again would probably fail. */
+  #isSteady({ instance }: Member): boolean {
+    return this.#engine.platform.now() >= (this.#steadyAt.get(instance) ?? 0);
+  }
+
+  #canTakeOver(member: Member): boolean {
+    return this.#isSteady(member) && this.#handover.isViable(member, REASON);
+  }
+}
+
+type Predecessor = NonNullable<LeaderChangeEvent['predecessor']>;
+
+const REASON = 'outdated-version';
+/** The handovers that restore work which does not run here. */
+const REPAIRS: readonly HandoverReason[] = ['service-failed', 'work-failed', 'work-stuck'];
+/** Time for a member to tell a new leader about its services and its job. */
+const LISTING_MS = 2000;
+const RECHECK_MS = 100;
+const MAX_BACKOFF_MS = 1000;

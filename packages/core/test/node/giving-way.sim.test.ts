@@ -1,0 +1,227 @@
+import { describe, expect, it } from 'vitest';
+import { service } from '../../src/features/service/index.ts';
+import { SETUPS, type Setup, versionedCluster } from './versioned-cluster.ts';
+
+const MINUTE = 60_000;
+const RESOURCES = SETUPS.filter((setup) => setup.startsWith('a resource'));
+const TABS = ['a job among tabs', 'a resource'] as const;
+
+/** Starts a cluster, in which a member with the highest version does the work. */
+async function start(setup: Setup, versions = [1, 1, 2]) {
+  const cluster = versionedCluster(setup, versions);
+  await cluster.sim.run(20_000);
+  const version = () => cluster.versionOf.get(cluster.worker());
+  expect(version()).toBe(Math.max(...versions));
+  return { ...cluster, version, from: cluster.sim.now };
+}
+
+describe.each(SETUPS)('%s whose newest code cannot hold it', (setup) => {
+  it.each([
+    { awakeMs: 5000, napMs: 20_000 },
+    { awakeMs: 20_000, napMs: 10_000 },
+    { awakeMs: 70_000, napMs: MINUTE },
+  ])('J9d: gives way if it naps for $napMs ms after $awakeMs', async ({ awakeMs, napMs }) => {
+    const { sim, pause, idleSince, from } = await start(setup);
+    while (sim.now < from + 10 * MINUTE) {
+      pause('n3', napMs);
+      await sim.run(napMs + awakeMs);
+    }
+    expect(idleSince(from).totalMs).toBeLessThan(25_000);
+  });
+
+  it('J9d: gives way if it blocks, and tries again less and less often', async () => {
+    const { sim, bugs, starts, idleSince, from } = await start(setup);
+    bugs.set('n3', 'blocks');
+    await sim.run(10 * MINUTE);
+    expect(starts.filter((id) => id === 'n3')).toHaveLength(3);
+    expect(idleSince(from).totalMs).toBeLessThan(15_000);
+  });
+
+  it('J9d: gives way if it throws, and returns once it works', async () => {
+    const { sim, bugs, version, idleSince, from } = await start(setup);
+    bugs.set('n3', 'throws');
+    await sim.run(10 * MINUTE);
+    // A resource that is open fails by calling `fail()`, which starts a turn of 35 s.
+    expect(idleSince(from).totalMs).toBeLessThan(setup.startsWith('a job') ? 33_000 : 55_000);
+
+    bugs.clear();
+    await sim.run(13 * MINUTE);
+    expect(version()).toBe(2);
+  });
+
+  it('J9d: costs each member of a broken deploy the same few turns', async () => {
+    const { sim, bugs, idleSince, from } = await start(setup, [1, 1, 1, 2, 2]);
+    bugs.set('n4', 'throws').set('n5', 'throws');
+    await sim.run(10 * MINUTE);
+    expect(idleSince(from).totalMs).toBeLessThan(setup.startsWith('a job') ? 66_000 : 100_000);
+  });
+
+  it('J9d: goes to the next version down, and not to the oldest', async () => {
+    const { sim, bugs, starts } = await start(setup, [1, 2, 3]);
+    const earlier = starts.length;
+    bugs.set('n3', 'throws');
+    await sim.run(MINUTE);
+    expect(new Set(starts.slice(earlier))).toEqual(new Set(['n3', 'n2']));
+  });
+
+  it('J9d: is taken back by a reload without a wait', async () => {
+    const { sim, bugs, version } = await start(setup);
+    bugs.set('n3', 'throws');
+    await sim.run(45_000);
+    expect(version()).toBe(1);
+
+    bugs.clear();
+    sim.leave('n3');
+    await sim.run(1000);
+    sim.restart('n3');
+    await sim.runUntil(() => version() === 2, { withinMs: 4000 });
+  });
+
+  it('J9d: does not count a page that freezes, however often', async () => {
+    const { sim, version } = await start(setup);
+    for (let round = 0; round < 5; round += 1) {
+      sim.freeze('n3');
+      await sim.run(15_000);
+      sim.thaw('n3');
+      await sim.runUntil(() => version() === 2, { withinMs: 10_000 });
+      await sim.run(5000);
+    }
+  });
+
+  it('J9d: returns to the newest code after each outage of its server', async () => {
+    const { sim, bugs, version, idleSince } = await start(setup, [1, 2, 2]);
+    for (let outage = 0; outage < 3; outage += 1) {
+      for (const id of sim.ids) bugs.set(id, 'throws');
+      await sim.run(90_000);
+      bugs.clear();
+      const endedAt = sim.now;
+      await sim.run(4 * MINUTE);
+      expect(version()).toBe(2);
+      expect(idleSince(endedAt).totalMs).toBeLessThan(15_000);
+    }
+
+    // The other newer member has been blamed for none of those outages.
+    sim.leave(sim.node('n2').leadership.isSelf ? 'n2' : 'n3');
+    await sim.run(10_000);
+    expect(version()).toBe(2);
+  });
+
+  it('J9d: gets the next turn if the old code refuses to run', async () => {
+    const { sim, bugs, pause, version } = await start(setup);
+    bugs.set('n1', 'throws').set('n2', 'throws');
+    pause('n3', 20_000);
+    await sim.run(20_000);
+    await sim.runUntil(() => version() === 2, { withinMs: 35_000 });
+  });
+});
+
+describe.each(TABS)('%s whose newest tab hangs', (setup) => {
+  it('J9a: resumes as soon as after any hang, and is not disturbed by sleep', async () => {
+    const { sim, pause, idleSince, from } = await start(setup);
+    sim.pause('n3');
+    await sim.run(MINUTE);
+    expect(idleSince(from).totalMs).toBeLessThan(4000);
+
+    for (const id of ['n1', 'n2']) pause(id, MINUTE);
+    await sim.run(MINUTE);
+    const wokeAt = sim.now;
+    await sim.run(5 * MINUTE);
+    expect(idleSince(wokeAt).totalMs).toBe(0);
+  });
+
+  it('J9b: offers it to a follower that has hung only once', async () => {
+    const { sim, worker, idleSince, from } = await start(setup, [1, 2, 2]);
+    const leader = worker();
+    sim.pause(leader === 'n2' ? 'n3' : 'n2');
+    sim.leave(leader);
+    await sim.run(5 * MINUTE);
+    expect(idleSince(from).totalMs).toBeLessThan(6000);
+  });
+
+  it('J9d: stays there if the whole computer has slept', async () => {
+    const { sim, pause, starts } = await start(setup);
+    const earlier = starts.length;
+    for (const id of sim.ids) pause(id, 10 * MINUTE);
+    await sim.run(12 * MINUTE);
+    expect(starts.slice(earlier)).toEqual([]);
+  });
+});
+
+describe.each(RESOURCES)('%s whose newest code does not open', (setup) => {
+  it.each([
+    ['refused', 36_000],
+    ['stuck opening', 26_000],
+  ] as const)('H3: gives way after a turn if it is %s', async (bug, withinMs) => {
+    const { sim, bugs, idleSince, from, snapshots } = await start(setup);
+    bugs.set('n3', bug);
+    await sim.run(MINUTE);
+    expect(idleSince(from).totalMs).toBeLessThan(withinMs);
+    expect(snapshots.get('n1')).toMatchObject({ status: 'ready', isOutdated: true });
+    expect(snapshots.get('n3')).toMatchObject({ status: 'ready', isLeader: false });
+  });
+
+  it('H3: does not bring old code back for a brief failure', async () => {
+    const { sim, bugs, versionOf, starts, snapshots } = await start(setup);
+    const earlier = starts.length;
+    versionOf.set('n4', 3);
+    bugs.set('n4', 'throws');
+    sim.add('n4');
+    await sim.run(3000);
+    expect(snapshots.get('n1').status).toBe('connecting');
+
+    bugs.clear();
+    await sim.run(MINUTE);
+    expect(new Set(starts.slice(earlier))).toEqual(new Set(['n4']));
+  });
+});
+
+describe.each(['a job among tabs', 'a job among devices'] as const)('%s', (setup) => {
+  it('J9d: gives way if only a service of the newest code keeps failing', async () => {
+    const { sim, version, starts, idleSince, from } = await start(setup);
+    for (const id of ['n1', 'n2']) service(sim.node(id), 'mail', () => ({}));
+    service(sim.node('n3'), 'mail', () => Promise.reject(new Error('A bug')));
+    await sim.run(30_000);
+    expect(version()).toBe(1);
+    await sim.run(10 * MINUTE);
+    expect(starts.filter((id) => id === 'n3')).toHaveLength(3);
+    expect(idleSince(from).totalMs).toBeLessThan(3000);
+  });
+
+  it('J9d: gives way if the newest work is stuck in an earlier term', async () => {
+    const { sim, version, worker } = await start(setup);
+    const { leadership } = sim.node('n3');
+    leadership.lead(() => new Promise(() => undefined), { version: 2 }).catch(() => undefined);
+    await sim.run(1000);
+    void leadership.resign();
+    await sim.run(30_000);
+    expect([version(), leadership.isSelf]).toEqual([1, false]);
+    expect(worker()).not.toBe('n3');
+  });
+});
+
+it('J9d: a new page that first leads alone takes the job as soon as it meets the others', async () => {
+  const { sim, versionOf, version } = await start('a job among devices');
+  versionOf.set('n4', 3);
+  sim.add('n4');
+  sim.net.partition([['n4']]);
+  await sim.run(30_000);
+  expect(sim.node('n4').leadership.isSelf).toBe(true);
+
+  sim.net.heal();
+  await sim.run(15_000);
+  expect([version(), sim.node('n3').leadership.current.id]).toEqual([3, 'n4']);
+});
+
+it('J9d: a newer device whose network keeps failing is not handed the job again', async () => {
+  const { sim, idleSince, from } = await start('a job among devices');
+  const handovers = () => sim.ids.flatMap((id) => sim.node(id).inspect().handovers).length;
+  const earlier = handovers();
+  for (let round = 0; round < 20; round += 1) {
+    sim.net.partition([['n3']]);
+    await sim.run(10_000);
+    sim.net.heal();
+    await sim.run(20_000);
+  }
+  expect(handovers() - earlier).toBeLessThanOrEqual(2);
+  expect(idleSince(from).totalMs).toBeLessThan(5000);
+});
