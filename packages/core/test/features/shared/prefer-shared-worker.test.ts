@@ -114,8 +114,9 @@ describe('a SharedWorker', () => {
   it.each([
     ['refuses', (drop: () => void) => drop()],
     ['accepts and drops', (drop: () => void) => setTimeout(drop, 100)],
+    ['drops after seconds', (drop: () => void) => setTimeout(drop, 3000)],
   ])(
-    'H13b: returns within a minute of each outage of a server that %s',
+    'H13b: returns within 15 s of each outage of a server that %s',
     async (_, refuse) => {
       const { pass, server, startWorker, leads } = await setUp();
       const worker = await startWorker();
@@ -124,7 +125,7 @@ describe('a SharedWorker', () => {
         server.drop();
         await pass(45_000);
         server.onOpen = () => undefined;
-        await pass(60_000);
+        await pass(15_000);
         expect(await leads(worker)).toBe(true);
       }
     },
@@ -132,10 +133,10 @@ describe('a SharedWorker', () => {
   );
 
   it('H13a: is preferred again after making way for a higher version', async () => {
-    const { tabs, pass, finish, cluster, startWorker, leads } = await setUp();
+    const { tabs, pass, finish, name, cluster, startWorker, leads } = await setUp();
     const worker = await startWorker();
     const newer = tabs.open();
-    await finish(newer.join({ cluster, meta: { version: 1 } }));
+    service(await finish(newer.join({ cluster, meta: { version: 1 } })), name, () => ({}));
     await pass(1000);
     expect(await leads(worker)).toBe(false);
     newer.close();
