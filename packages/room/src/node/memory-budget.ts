@@ -2,19 +2,40 @@
 //
 // The heap's own statistics would not do: they include garbage, name no room, and rise only once it
 // is too late. So each room's memory is estimated, and what it is about to parse is counted first.
+// The statistics only show how much the rest of the process held at the last full collection.
 import type { Store } from '@doyen/core/store';
 import { footprintOfText } from '../replicated/value/footprint.ts';
 import { type MemoryRequest, type MemoryShare, OUT_OF_MEMORY } from '../server/memory.ts';
 import { heaviest, sum } from '../server/shares.ts';
 import { heapLimit } from './heap-limit.ts';
+import { selectVacant, selectVictims } from './victims.ts';
+
+/** What the process held beside its rooms, at a full collection. */
+interface Reading {
+  readonly bytes: number;
+  /** The part that it also held at the collection before, which is unlikely to be garbage. */
+  readonly lastingBytes: number;
+  readonly at: number;
+}
+
+/** The time from when the rooms seem too large until they have been weighed, or do fit. */
+interface Review {
+  limit: number;
+  readonly cause: string | undefined;
+  /** Those that have yet to be weighed, with the stalest last. */
+  readonly stale: Share[];
+}
 
 export class MemoryBudget {
   readonly #heapBytes: number;
+  /** Oldest first. */
   readonly #shares = new Set<Share>();
   /** What recently closed rooms took. Their pages keep returning, and each load takes seconds. */
   readonly #evicted = new Map<string, { readonly bytes: number; readonly until: number }>();
   /** At least the `bytes` of all shares, so that most writes need not add them up. */
   #maxBytes = 0;
+  #application: Reading = { bytes: 0, lastingBytes: 0, at: 0 };
+  #review: Review | undefined;
 
   constructor(heapBytes = heapLimit()) {
     this.#heapBytes = heapBytes;
@@ -24,38 +45,73 @@ export class MemoryBudget {
   open(request: MemoryRequest): MemoryShare {
     const share = new Share(this, request, this.#evicted.get(request.roomId)?.bytes ?? ROOM_BYTES);
     this.#shares.add(share);
-    this.onGrowth(share.bytes);
+    this.onArrival(share);
     if (!share.error) return share;
 
     share.release();
     throw share.error;
   }
 
-  /** Closes the heaviest rooms of the heaviest principals, until the others fit. */
-  onGrowth(bytes: number): void {
-    const limit = MAX_HEAP_SHARE * this.#heapBytes;
-    this.#maxBytes += bytes;
-    if (this.#maxBytes <= limit) return;
+  /**
+   * Makes space for a room that is opening or has just loaded, or refuses it. What the application
+   * held may be garbage by now, so on that account no other room with visitors closes.
+   */
+  onArrival(share: Share): void {
+    const { lastingBytes, at } = this.#application;
+    // Refused rooms allocate little, so the collection that corrects the reading could take hours.
+    const isRecent = performance.now() < at + REMEMBER_MS;
+    const limit = MAX_HEAP_SHARE * (this.#heapBytes - (isRecent ? lastingBytes : 0));
 
-    const fits = () => this.#bytesOf(this.#staying) <= limit;
-    while (!this.#refreshUntil(fits)) this.#evictHeaviest();
-    this.#maxBytes = this.#bytesOf(this.#shares);
+    if (this.#maxBytes + share.bytes > limit) {
+      const staying = this.#staying;
+      const totalExcess = weighSome(staleOf(staying), bytesOf(staying) - limit);
+      const excessBytes = Math.min(totalExcess, share.bytes);
+      const shortage = { excessBytes, limit, cause: share.principal };
+      for (const victim of excessBytes > 0 ? selectVictims(staying, shortage) : []) {
+        if (victim === share || victim.isVacant) this.#evict(victim);
+      }
+    }
+    this.onGrowth(share, share.bytes);
+  }
+
+  onGrowth({ principal }: Share, bytes: number): void {
+    this.#maxBytes += bytes;
+    this.#shrinkTo(MAX_HEAP_SHARE * this.#heapBytes, principal);
+  }
+
+  /** A full collection has left `liveBytes`, so the application's part is known for now (D52b). */
+  onCollection(liveBytes: number): void {
+    const bytes = Math.max(0, liveBytes - this.#committedBytes);
+    const lastingBytes = Math.min(bytes, this.#application.bytes);
+    this.#application = { bytes, lastingBytes, at: performance.now() };
+    this.#shrinkTo(MAX_COLLECTED_HEAP_SHARE * Math.max(0, this.#heapBytes - lastingBytes));
   }
 
   /** Whether this much can be allocated for a moment, beside all that is held or expected. */
   hasHeadroom(bytes: number): boolean {
-    const usedBytes = () => sum(this.#shares, (share) => share.bytes + share.expectedBytes);
-    return this.#refreshUntil(() => usedBytes() + bytes <= MAX_PEAK_HEAP_SHARE * this.#heapBytes);
+    const excessBytes = this.#committedBytes + bytes - this.#peakLimit;
+    return excessBytes <= 0 || weighSome(staleOf(this.#staying), excessBytes) <= 0;
   }
 
-  /** Refuses a room that cannot load now. If a heavier room is in its way, that one closes too. */
+  /** Refuses a room that cannot load now, and makes space for its next attempt if it can. */
   refuse(share: Share, loadBytes: number): void {
-    const limit = MAX_PEAK_HEAP_SHARE * this.#heapBytes;
-    const staying = this.#staying;
-    const isLasting = this.#bytesOf(staying) + loadBytes > limit;
-    const other = heaviest(staying, (each) => (each === share ? loadBytes : each.bytes));
-    if (isLasting && other && other !== share) this.#evict(other);
     share.error ??= this.#errorFor(loadBytes);
+    const staying = this.#staying;
+    const excessBytes = bytesOf(staying) + loadBytes - this.#peakLimit;
+    if (excessBytes <= 0) return;
+
+    const vacant = selectVacant(staying, excessBytes);
+    if (bytesOf(vacant) >= excessBytes) {
+      for (const each of vacant) this.#evict(each);
+      return;
+    }
+
+    // A heavier room that is in its way closes too, but not for what may be garbage.
+    if (bytesOf(staying) + loadBytes <= MAX_PEAK_HEAP_SHARE * this.#heapBytes) return;
+    const other = heaviest([share, ...staying], (each) =>
+      each === share ? loadBytes : each.bytes,
+    );
+    if (other && other !== share) this.#evict(other);
   }
 
   remove(share: Share): void {
@@ -69,19 +125,34 @@ export class MemoryBudget {
   }
 
   /**
-   * Weighs rooms again until `fits`, and returns whether it does. An estimate counts every write as
+   * Closes rooms until the others fit, but weighs them first. An estimate counts every write as
    * growth, so many small rooms that only overwrite their values could otherwise evict a quiet one.
    */
-  #refreshUntil(fits: () => boolean): boolean {
-    if (fits()) return true;
-    const stalestFirst = this.#staying.sort((a, b) => b.unweighedBytes - a.unweighedBytes);
-    return stalestFirst.some((share) => share.refresh() && fits());
+  #shrinkTo(limit: number, cause?: string): void {
+    if (this.#maxBytes <= limit) return;
+    if (this.#review) {
+      this.#review.limit = Math.min(this.#review.limit, limit);
+      return;
+    }
+    this.#review = { limit, cause, stale: staleOf(this.#staying) };
+    this.#continueReview(this.#review);
   }
 
-  #evictHeaviest(): void {
-    // A room that is opening counts double, or two similar rooms would keep replacing each other.
-    const weigh = ({ bytes, isOpen }: Share) => (isOpen ? bytes : 2 * bytes);
-    this.#evict(heaviest(this.#staying, weigh) as Share);
+  #continueReview(review: Review): void {
+    const { limit, cause, stale } = review;
+    let excessBytes = weighSome(stale, bytesOf(this.#staying) - limit);
+    if (excessBytes > 0 && stale.length > 0) {
+      setImmediate(() => this.#continueReview(review));
+      return;
+    }
+
+    while (excessBytes > 0) {
+      const victims = selectVictims(this.#staying, { excessBytes, limit, cause });
+      for (const victim of victims) this.#evict(victim);
+      excessBytes = bytesOf(this.#staying) - limit;
+    }
+    this.#maxBytes = bytesOf(this.#shares);
+    this.#review = undefined;
   }
 
   #evict(share: Share): void {
@@ -94,8 +165,9 @@ export class MemoryBudget {
   }
 
   #errorFor(bytes: number): Error {
-    const [roomMb, heapMb] = [bytes, this.#heapBytes].map((each) => Math.ceil(each / 2 ** 20));
-    const message = `The room needs about ${roomMb} MB of memory, which this process cannot spare from its heap of ${heapMb} MB. It stays saved, and its pages keep trying to open it. Raise --max-old-space-size, add an instance, or admit fewer rooms in authorize.`;
+    const sizes = [bytes, this.#heapBytes, this.#application.bytes];
+    const [roomMb, heapMb, otherMb] = sizes.map((each) => Math.ceil(each / 2 ** 20));
+    const message = `The room needs about ${roomMb} MB of memory, which this process cannot spare from its heap of ${heapMb} MB, of which about ${otherMb} MB are used outside rooms. It stays saved, and its pages keep trying to open it. Raise --max-old-space-size, add an instance, or admit fewer rooms in authorize.`;
     return Object.assign(new Error(message), { code: OUT_OF_MEMORY });
   }
 
@@ -104,9 +176,43 @@ export class MemoryBudget {
     return [...this.#shares].filter(({ error }) => !error);
   }
 
-  #bytesOf(shares: Iterable<Share>): number {
-    return sum(shares, ({ bytes }) => bytes);
+  /** What rooms hold, or are about to. */
+  get #committedBytes(): number {
+    return sum(this.#shares, (share) => share.bytes + share.expectedBytes);
   }
+
+  get #peakLimit(): number {
+    return MAX_PEAK_HEAP_SHARE * (this.#heapBytes - this.#application.bytes);
+  }
+}
+
+const bytesOf = (shares: Iterable<Share>): number => sum(shares, ({ bytes }) => bytes);
+
+/** The rooms that have changed since they were weighed, with the stalest last. */
+function staleOf(shares: readonly Share[]): Share[] {
+  const stale = shares.filter(({ unweighedBytes }) => unweighedBytes > 0);
+  return stale.sort((a, b) => a.unweighedBytes - b.unweighedBytes);
+}
+
+/**
+ * Takes rooms off the end of `stale` and weighs them, until the excess is gone or the task has done
+ * its part. Weighing every room at once would block a full server for seconds (D52c).
+ *
+ * @returns The remaining excess.
+ */
+function weighSome(stale: Share[], excessBytes: number): number {
+  let remainingBytes = excessBytes;
+  let visitedBytes = 0;
+  while (remainingBytes > 0 && visitedBytes < MAX_WEIGHED_BYTES) {
+    const share = stale.pop();
+    if (!share) break;
+
+    const { bytes, error } = share;
+    if (error || !share.refresh()) continue;
+    remainingBytes -= bytes - share.bytes;
+    visitedBytes += share.bytes;
+  }
+  return remainingBytes;
 }
 
 class Share implements MemoryShare {
@@ -114,6 +220,7 @@ class Share implements MemoryShare {
   readonly principal: string;
   error: Error | undefined;
   isOpen = false;
+  isVacant = false;
   readonly #budget: MemoryBudget;
   #weighedBytes: number;
   /** What the entries since the room was weighed can have added. */
@@ -154,12 +261,12 @@ class Share implements MemoryShare {
       return;
     }
     this.#weigh();
-    this.#budget.onGrowth(this.bytes);
+    this.#budget.onArrival(this);
   }
 
   add(bytes: number): void {
     this.#addedBytes += bytes;
-    this.#budget.onGrowth(bytes);
+    this.#budget.onGrowth(this, bytes);
   }
 
   admits(json: string): boolean {
@@ -178,6 +285,8 @@ class Share implements MemoryShare {
   }
 
   release(): void {
+    // A review that is under way must not count it as freed again.
+    this.isOpen = false;
     this.#budget.remove(this);
   }
 
@@ -194,7 +303,8 @@ class Share implements MemoryShare {
   }
 
   get #admittedBytes(): number {
-    return performance.now() < this.#admitted.until ? this.#admitted.bytes : 0;
+    const { bytes, until } = this.#admitted;
+    return bytes > 0 && performance.now() < until ? bytes : 0;
   }
 
   #onRead(entries: string[]): string[] {
@@ -226,7 +336,11 @@ class Share implements MemoryShare {
 
 /** What open rooms may hold. The rest is for the application, and for parsing and running calls. */
 const MAX_HEAP_SHARE = 0.5;
+/** A little more, or the noise in a full server's readings would close rooms that it has admitted. */
+const MAX_COLLECTED_HEAP_SHARE = 0.55;
 const MAX_PEAK_HEAP_SHARE = 0.75;
+/** How much one task weighs, unless a single room is larger. It takes a few milliseconds. */
+const MAX_WEIGHED_BYTES = 4 * 1024 * 1024;
 /** An empty room's node. */
 const ROOM_BYTES = 64 * 1024;
 const MIN_UNWEIGHED_BYTES = 2 * 1024 * 1024;

@@ -15,6 +15,8 @@ export interface MemoryRequest {
 export interface MemoryShare {
   /** Set once the room has been refused or evicted. */
   readonly error: Error | undefined;
+  /** Set by the room while it has no visitors, and is open only for a reload or its timers. */
+  isVacant: boolean;
   /** Returns a store that counts what the room loads and saves, and refuses too large a load. */
   watch(store: Required<Store>): Required<Store>;
   /** The room has loaded, so `weigh()` works. */

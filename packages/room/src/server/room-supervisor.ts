@@ -240,6 +240,7 @@ export class RoomSupervisor {
   #onAdmitted(visitor: Visitor, roomId: string, cluster: string): void {
     const evicted = selectForQuotaEviction(visitor, this.#visitorsAt('admitted'));
     evicted?.close(CLOSE.full, 'too many sockets of this user or address');
+    if (this.#memory) this.#memory.isVacant = false;
     this.#runExclusive(() => this.#link(visitor, roomId, cluster)).catch((error) => {
       visitor.close(CLOSE.unavailable, Object(error).code === OUT_OF_MEMORY ? NO_MEMORY : FAILED);
       this.#report(error);
@@ -347,7 +348,11 @@ export class RoomSupervisor {
    */
   #closeIfEmpty(): void {
     const member = this.#member;
-    if (member && (member.isAlone || this.#visitorsAt('admitted').length === 0)) {
+    const hasVisitors = this.#visitorsAt('admitted').length > 0;
+    // Not `isAlone`, which is also true while the first visitor is joining.
+    if (this.#memory) this.#memory.isVacant = !hasVisitors;
+
+    if (member && (member.isAlone || !hasVisitors)) {
       this.#vacancy ??= new Vacancy(member, () => void this.#stop('idle', LAST_CHANGE_MS));
     } else {
       this.#endVacancy();

@@ -55,10 +55,13 @@ export function heaviest<Item extends { readonly principal: string }>(
   items: readonly Item[],
   weigh: (item: Item) => number,
 ): Item | undefined {
-  const groups = new Map<string, Item[]>(items.map(({ principal }) => [principal, []]));
-  for (const item of items) groups.get(item.principal)?.push(item);
-  const heaviestGroup = maxBy([...groups.values()], (group) => sum(group, weigh)) ?? [];
-  return maxBy(heaviestGroup, weigh);
+  const totals = new Map<string, number>();
+  for (const item of items) {
+    totals.set(item.principal, (totals.get(item.principal) ?? 0) + weigh(item));
+  }
+  const top = maxBy([...totals.keys()], (principal) => totals.get(principal) ?? 0);
+  const own = items.filter(({ principal }) => principal === top);
+  return maxBy(own, weigh);
 }
 
 function visitorsOf(principal: string, visitors: readonly Visitor[]): Visitor[] {

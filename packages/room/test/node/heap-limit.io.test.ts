@@ -1,4 +1,7 @@
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { totalmem } from 'node:os';
+import { Worker } from 'node:worker_threads';
 import { expect, test } from 'vitest';
 
 const source = new URL('../../src/node/heap-limit.ts', import.meta.url);
@@ -18,6 +21,22 @@ test.each([
   ['--max-old-space-size=128', ['--max-old-space-size=256'], 256],
 ])('D52: the young generation is not for rooms (%j, %j)', (options, args, expected) => {
   expect(limitsWith(options, args)[0]).toBe(expected);
+});
+
+test.each([
+  ['--max-old-space-size-percentage=3', ['--max-old-space-size=80']],
+  ['', ['--max-old-space-size-percentage', '3']],
+])('D52: a percentage limits the old generation too (%j, %j)', (options, args) => {
+  const memoryMb = Math.min(totalmem(), process.constrainedMemory() || Infinity) / 2 ** 20;
+  expect(limitsWith(options, args)[0]).toBe(Math.floor(memoryMb * 0.03));
+});
+
+test("D52: so does a worker's maxOldGenerationSizeMb", async () => {
+  const program = `import(${JSON.stringify(source)}).then(({ heapLimit }) =>
+    require('node:worker_threads').parentPort.postMessage(heapLimit() / 2 ** 20))`;
+  const resourceLimits = { maxOldGenerationSizeMb: 64 };
+  const worker = new Worker(program, { eval: true, resourceLimits, execArgv: [], env: {} });
+  expect(await once(worker, 'message')).toEqual([64]);
 });
 
 test.each(['', '--max-old-space-size=0'])(

@@ -2,6 +2,7 @@
 import { fork } from 'node:child_process';
 import { once, setMaxListeners } from 'node:events';
 import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { build } from 'esbuild';
 import { expect, type TestContext, test } from 'vitest';
 import { WebSocket } from 'ws';
@@ -14,23 +15,39 @@ const SERVER = `
   import { createRoomServer } from '@doyen/room/node';
   import { heapBytes } from '../../../../test-support/heap.mjs';
   const errors = new Set();
+  const allocate = (mb) => Array.from({ length: mb * 16 }, () => new Array(8192).fill(0));
+  globalThis.held = allocate(process.env.HELD_MB);
+  if (process.env.GARBAGE_MB > 0) setInterval(() => allocate(process.env.GARBAGE_MB), 200);
   const rooms = createRoomServer({
     initial: [],
-    actions: { add: (list, item) => void list.push(item), clear: (list) => void list.splice(0) },
+    actions: {
+      add: (list, item) => void list.push(item),
+      clear: (list) => void list.splice(0),
+      remind: (_, ms, call) => void call.after(ms, 'add', 'reminder'),
+    },
     directory: process.env.DIRECTORY,
-    authorize: () => true,
+    authorize: ({ token }) => (token ? { user: token } : true),
     onError: ({ code }, { cluster }) => errors.add(code + ' in ' + cluster.split(' ')[0]),
   });
   process.on('disconnect', () => process.exit());
-  process.on('message', () => process.send({ errors: [...errors], bytes: heapBytes().bytes }));
+  process.on('message', (type) =>
+    process.send({ errors: [...errors], bytes: type === 'inspect' && heapBytes().bytes }),
+  );
   process.send((await rooms.listen()).url);`;
 
-async function startServer(context: TestContext, folder: string, heapMb: number) {
+/** @param application - What the process holds beside its rooms, and what it keeps discarding. */
+async function startServer(
+  context: TestContext,
+  folder: string,
+  heapMb: number,
+  application = { HELD_MB: '0', GARBAGE_MB: '0' },
+) {
   const outfile = path.join(folder, 'server.mjs');
   const stdin = { contents: SERVER, resolveDir: import.meta.dirname };
   await build({ ...FOR_NODE, stdin, outfile });
   const execArgv = [`--max-old-space-size=${heapMb}`];
-  const child = fork(outfile, { env: { DIRECTORY: path.join(folder, 'rooms') }, execArgv });
+  const env = { ...application, DIRECTORY: path.join(folder, 'rooms') };
+  const child = fork(outfile, { env, execArgv });
   const exited = once(child, 'exit');
   const stop = async () => void (await Promise.all([child.kill('SIGKILL'), exited]));
   context.onTestFinished(stop);
@@ -42,6 +59,7 @@ async function startServer(context: TestContext, folder: string, heapMb: number)
   const actions = {
     add: (list: unknown[], item: unknown) => void list.push(item),
     clear: (list: unknown[]) => void list.splice(0),
+    remind: (_: unknown[], ms: number, call) => void call.after(ms, 'add', 'reminder'),
   };
   return {
     stop: () => Promise.all([leaving.abort(), stop()]),
@@ -49,8 +67,15 @@ async function startServer(context: TestContext, folder: string, heapMb: number)
       child.send('inspect');
       return (await once(child, 'message'))[0];
     },
-    async visit(cluster: string) {
-      const access = { cluster, server, WebSocket, signal: leaving.signal };
+    /** Unlike `inspect()`, this leaves the garbage alone. */
+    async errors(): Promise<string[]> {
+      child.send('errors');
+      const died = exited.then(() => Promise.reject(new Error('The server has died')));
+      return (await Promise.race([once(child, 'message'), died]))[0].errors;
+    },
+    async visit(cluster: string, user?: string) {
+      const login = user && { user, token: () => user };
+      const access = { cluster, server, WebSocket, signal: leaving.signal, ...login };
       const room = await joinRoom({ initial: [] as unknown[], actions, persist: false, ...access });
       // A closed room is an outage to its pages, which would log that.
       room.node.addEventListener('fault', () => undefined);
@@ -116,4 +141,57 @@ test('D52: heavy rooms are closed, others carry on, and nothing confirmed is los
 
   const large = await startServer(context, folder, 1024);
   for (const at of confirmed) expect((await large.visit(`heavy ${at}`)).value).toHaveLength(1);
+}, 240_000);
+
+test('D52: a full server closes empty rooms, whose notes and timers are kept', async (context) => {
+  const server = await startServer(context, createFolder(context), 96);
+  const people = await Promise.all(['ann', 'bob', 'cy'].map((user) => server.visit('board', user)));
+  await people[0].actions.add('x'.repeat(900_000), FINAL);
+
+  const note = 'x'.repeat(500_000);
+  const dueAt = performance.now() + 40_000;
+  const names = listOf(40, (at) => `note ${at}`);
+  for (const name of names) {
+    const room = await server.visit(name, name);
+    await room.actions.add(note, FINAL);
+    await room.actions.remind(Math.max(0, dueAt - performance.now()), FINAL);
+    await room.leave();
+  }
+  expect(await server.errors()).toEqual(['out-of-memory in note']);
+  for (const room of people) await room.actions.add('still here', FINAL);
+
+  await sleep(dueAt - performance.now());
+  for (const name of names) {
+    const room = await server.visit(name, name);
+    await room.actions.add('back', FINAL);
+    await expect.poll(() => room.value.slice(1).sort(), SOON).toEqual(['back', 'reminder']);
+    expect(room.value[0] === note).toBe(true);
+    await room.leave();
+  }
+  expect(await server.errors()).toEqual(['out-of-memory in note']);
+}, 240_000);
+
+/** Saves and leaves rooms of about 1.5 MB each, which their timers keep open. */
+async function fill(server: Awaited<ReturnType<typeof startServer>>, roomCount: number) {
+  const arrays = listOf(15_000, () => []);
+  for (let at = 0; at < roomCount; at += 1) {
+    const room = await server.visit(`note ${at}`, `user ${at}`);
+    await room.actions.add(arrays, FINAL);
+    await room.actions.remind(600_000, FINAL);
+    await room.leave();
+  }
+}
+
+test('D52b: a server survives beside an application that holds half of the heap', async (context) => {
+  const application = { HELD_MB: '64', GARBAGE_MB: '0' };
+  const server = await startServer(context, createFolder(context), 128, application);
+  await fill(server, 36);
+  expect(await server.errors()).toEqual(['out-of-memory in note']);
+}, 240_000);
+
+test("D52b: an application's garbage closes no room", async (context) => {
+  const application = { HELD_MB: '0', GARBAGE_MB: '24' };
+  const server = await startServer(context, createFolder(context), 128, application);
+  await fill(server, 26);
+  expect(await server.errors()).toEqual([]);
 }, 240_000);
