@@ -4,6 +4,7 @@ import type { ServerSocket } from '@doyen/core/websocket';
 import { JournalDeadline } from '../replicated/runtime/journal-deadline.ts';
 import { DELETED, RESTARTING } from '../transport/room-protocol.ts';
 import { ChangeReporter } from './changes.ts';
+import { JobLeases } from './job-leases.ts';
 import { joinAsMember, type Member, type MemberListener } from './member.ts';
 import { type MemoryRequest, type MemoryShare, OUT_OF_MEMORY, VISITOR_BYTES } from './memory.ts';
 import { NO_ROOM, reporterOf } from './options.ts';
@@ -45,6 +46,7 @@ export class RoomSupervisor {
   readonly #report: (error: unknown, context?: RoomErrorContext) => void;
   readonly #changes: ChangeReporter<RoomChange<object>> | undefined;
   readonly #visitors = new Map<ServerSocket, Visitor>();
+  readonly #jobLeases = new JobLeases();
   /** Kept when the node is replaced, so that each attempt to open a slow room gets more time. */
   readonly #deadline = new JournalDeadline(SYSTEM_CLOCK);
   /** Identifies the room to `onError`. The name is unknown until a valid ticket has arrived. */
@@ -76,7 +78,7 @@ export class RoomSupervisor {
   /** Whether nothing would be lost by replacing this with a new supervisor. */
   get isEmpty(): boolean {
     if (this.#ownership || this.#changes?.reporting || this.#deadline.isExtended) return false;
-    return this.#visitors.size === 0 && this.#exclusiveCount === 0;
+    return this.#visitors.size === 0 && this.#exclusiveCount === 0 && this.#jobLeases.isEmpty;
   }
 
   /** Whether the room's state is in memory. */
@@ -102,6 +104,7 @@ export class RoomSupervisor {
         if (!isOriginAllowed) this.#warn(originError(upgrade, origins), NO_ROOM);
       },
       canAuthorize: () => canAuthorize(visitor, this.#visitorsAt('authorizing')),
+      mayRunJob: (inquiry) => this.#jobLeases.grant(inquiry, this.#member),
       onBuffered: () => {
         const evicted = selectForMemoryEviction(this.#visitorsAt('admitted'));
         evicted?.close(CLOSE.flood, 'too many unfinished messages');
@@ -265,6 +268,7 @@ export class RoomSupervisor {
       // forwarded to the instance that owns the room.
       visitor.close(CLOSE.expired, 'another instance has the room');
     } else if (!visitor.isClosed) {
+      visitor.pass = this.#member.pass;
       this.#member.accept(visitor);
       this.#memory?.add(VISITOR_BYTES);
     }

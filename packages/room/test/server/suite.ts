@@ -6,6 +6,7 @@ import { emptyRoomTests } from './empty-rooms.ts';
 import { endingAccessTests } from './ending-access.ts';
 import { forgeryTests } from './forgery.ts';
 import { fullRoomTest, loadTests } from './load.ts';
+import { loginOutageTests } from './login-outage.ts';
 import { restTests } from './rest.ts';
 import { roomTests } from './rooms.ts';
 import { type Platform, type StartSite, startSite } from './site.ts';
@@ -31,5 +32,9 @@ export function describeServer(name: string, platform: Platform): void {
 
   describe(`a room that has rested on ${name}`, { concurrent: true, timeout: 180_000 }, () => {
     restTests(start);
+  });
+
+  describe(`a login outage on ${name}`, { concurrent: true, timeout: 180_000 }, () => {
+    loginOutageTests(start);
   });
 }

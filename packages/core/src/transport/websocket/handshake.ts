@@ -11,6 +11,8 @@ export interface Greeting {
   readonly instance: string;
   /** Only sent with a secret. Binds the proofs to this socket, which prevents replay. */
   readonly nonce?: string;
+  /** Only sent by a room's server. With it, a page can later show that it has been in the room. */
+  readonly pass?: string | undefined;
 }
 
 /** A WebSocket close code and reason. */
@@ -91,9 +93,9 @@ export class Handshake {
 function readGreeting(data: unknown): Greeting | null {
   if (typeof data !== 'string' || data.length > MAX_GREETING_LENGTH) return null;
   try {
-    const { v, cluster, id, instance, nonce } = Object(JSON.parse(data));
+    const { v, cluster, id, instance, nonce, pass } = Object(JSON.parse(data));
     if (v !== VERSION || ![id, instance, nonce ?? cluster].every(isName)) return null;
-    return { cluster, id, instance, nonce };
+    return { cluster, id, instance, nonce, ...(isName(pass) && { pass }) };
   } catch {
     // Text that is not JSON fails the handshake like any other invalid greeting.
     return null;

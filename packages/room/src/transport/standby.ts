@@ -1,0 +1,81 @@
+import type { TransportHandler } from '@doyen/core';
+import { Alarm, GREETING_MS, MAX_REDIAL_MS } from '@doyen/core/internal';
+import { attempt, CLOSE } from '@doyen/core/internal/network';
+import type { Socket } from '@doyen/core/websocket';
+import { encodeInquiry, type Inquiry, RUN, STAND_BY } from './room-protocol.ts';
+
+/** `none` if the page has not called `lead()`, or may not lead. */
+export type JobState = 'none' | 'waiting' | 'running';
+
+interface StandbyOptions extends Pick<Inquiry, 'pass' | 'instance'> {
+  readonly handler: Pick<TransportHandler, 'lifecycle'>;
+  connect(): Socket;
+  jobState(): JobState;
+}
+
+/**
+ * One period in which a page that has been in the room cannot get back in, as in a login outage.
+ * Every such page elects itself, so it keeps asking the server whether it may run its job (D53).
+ *
+ * It asks over sockets of its own, because the dialer's may be waiting for `token()` or
+ * `authorize`. Without an answer, the last one stands.
+ */
+export class Standby {
+  readonly #options: StandbyOptions;
+  /** Waits for the next inquiry, or for the answer to one. Unset while the page does not ask. */
+  #alarm: Alarm | undefined;
+  #socket: Socket | undefined;
+  #isStandingBy = false;
+
+  constructor(options: StandbyOptions) {
+    this.#options = options;
+  }
+
+  /** A socket has reached the server. An ordinary renewal ends before the first inquiry. */
+  onReached(): void {
+    this.#alarm ??= new Alarm(() => this.#ask(), MAX_REDIAL_MS);
+  }
+
+  stop(): void {
+    this.#alarm?.cancel();
+    this.#alarm = undefined;
+
+    const socket = this.#socket;
+    this.#socket = undefined;
+    if (socket) attempt(() => socket.close(CLOSE.done));
+  }
+
+  #ask(): void {
+    const { pass, instance, connect, jobState } = this.#options;
+    const state = jobState();
+    const isConnecting = state !== 'none' && attempt(() => (this.#socket = connect()));
+    const socket = this.#socket;
+    if (!isConnecting || !socket) {
+      this.stop();
+      return;
+    }
+
+    this.#alarm = new Alarm(() => this.stop(), GREETING_MS);
+    const inquiry = encodeInquiry({ pass, instance, isRunning: state === 'running' });
+    socket.addEventListener('open', () => attempt(() => socket.send(inquiry)));
+    for (const type of ['close', 'error'] as const) {
+      socket.addEventListener(type, ({ reason }) => {
+        if (this.#socket === socket) this.#onAnswer(reason);
+      });
+    }
+  }
+
+  #onAnswer(answer: string | undefined): void {
+    this.stop();
+    // Asking a server that is down would only add to the load with which it restarts.
+    if (answer !== RUN && answer !== STAND_BY) return;
+
+    this.onReached();
+    const wasStandingBy = this.#isStandingBy;
+    this.#isStandingBy = answer === STAND_BY;
+
+    // An `admitted` that follows no `denied` from here could lift a denial by signaling.
+    if (this.#isStandingBy) this.#options.handler.lifecycle('denied');
+    else if (wasStandingBy) this.#options.handler.lifecycle('admitted');
+  }
+}
