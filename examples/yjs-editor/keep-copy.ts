@@ -1,7 +1,7 @@
 import { IndexeddbPersistence } from 'y-indexeddb';
 import type * as Y from 'yjs';
 
-/** Once the browser has closed its database, y-indexeddb throws, which would break the editor. */
+/** Once the browser closes its database, y-indexeddb throws at every edit. This warns once. */
 export function keepCopy(name: string, doc: Y.Doc) {
   const copy = new IndexeddbPersistence(name, doc);
   doc.off('update', copy._storeUpdate);

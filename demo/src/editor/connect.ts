@@ -1,7 +1,7 @@
 import { combine, join } from '@doyen/core';
 import { broadcastChannel } from '@doyen/core/transport';
 import { webrtc } from '@doyen/webrtc';
-import { sharedSocket } from '@doyen/yjs';
+import { guardListeners, sharedSocket } from '@doyen/yjs';
 import { WebsocketProvider } from 'y-websocket';
 import type { Doc } from 'yjs';
 import { hasWebRtc, signaling } from './network.ts';
@@ -18,6 +18,7 @@ export async function connect(room: string, doc: Doc) {
     WebSocketPolyfill: sharedSocket('y-websocket', { node }),
     disableBc: true, // so that this demo syncs only by socket
   });
+  guardListeners(doc, provider.awareness);
 
   return { node, provider };
 }

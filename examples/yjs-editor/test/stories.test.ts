@@ -216,6 +216,33 @@ test('typing still reaches the others and the server after the database has clos
   await bob.sees({ ...SAVED, text: 'Untitled\nHello' });
 });
 
+test.each([
+  ['an observer', 'text.observe(listener)'],
+  ['a deep observer', 'text.observeDeep(listener)'],
+  ['an update listener', "text.doc.on('update', listener)"],
+  ['an awareness listener', "awareness.on('change', listener)"],
+])('Y23b: typing is shared and saved although %s throws', async (_name, listen) => {
+  const { ada, bob } = await meet();
+  const errors: string[] = [];
+  bob.page.on('pageerror', ({ name }) => errors.push(name));
+  // The page exports nothing, so this finds the document through the editor's binding.
+  await bob.page.evaluate(`{
+    const { plugins } = document.querySelector('.cm-content').cmTile.view;
+    const { ytext: text, awareness } = plugins.find(({ value }) => value?.conf?.ytext).value.conf;
+    const listener = () => JSON.parse(text.toString());
+    ${listen};
+  }`);
+
+  await bob.type('{"a":');
+  await ada.sees({ text: 'Untitled\n{"a":', cursors: ['Bob'] });
+  await ada.type('1');
+  await bob.sees({ text: 'Untitled\n{"a":1' });
+  await bob.type('}');
+  await untilStored('Untitled\n{"a":1}');
+  await bob.sees(SAVED);
+  expect(errors).toContain('SyntaxError');
+});
+
 test('a truncated link says that it is damaged', async () => {
   const page = await browser.newPage();
   await page.goto(`${server.origin}/#room=${createSecret().slice(0, -4)}`);

@@ -7,6 +7,7 @@ import {
   removeAwarenessStates,
 } from 'y-protocols/awareness';
 import type { ProviderFault } from './fault.ts';
+import { collectErrors } from './guard-listeners.ts';
 import type { RoomMessage } from './message.ts';
 import type { Participant, Room } from './room.ts';
 
@@ -137,14 +138,9 @@ export class AwarenessSync {
     this.#guard(() => applyAwarenessUpdate(awareness, update, origin), { member: id });
   }
 
-  /**
-   * Every change runs the application's listeners. One that throws would leave a connect or
-   * disconnect half done.
-   */
+  /** Makes a change, and reports what the application's listeners throw as faults. */
   #guard(change: () => void, about: Pick<ProviderFault, 'member'> = {}): void {
-    try {
-      change();
-    } catch (cause) {
+    for (const cause of collectErrors(change)) {
       const message = 'An awareness listener threw. See the cause.';
       this.#context.fault({ code: 'apply-failed', message, cause, ...about });
     }

@@ -185,7 +185,9 @@ describe('the status', () => {
     const editor = office.open('n1', 'notes', doc);
     await office.until(editor, 'saved');
 
-    expect(() => editor.type('text')).toThrow('closing');
+    const logged = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+    editor.type('text');
+    expect(logged.mock.calls.join()).toContain('closing');
     expect(editor.saving.status).toBe('saving');
     await office.untilStored('text');
   });

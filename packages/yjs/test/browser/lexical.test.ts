@@ -79,3 +79,18 @@ it("the guide's Lexical editor keeps syncing after its database has closed", asy
     await expectText(outsider, text);
   }
 });
+
+it("Y23: the guide's Lexical editor keeps syncing after a listener has thrown", async () => {
+  const tab = await mount(await openTab(), 'notes');
+  const outsider = await mount(await openTab('outside'), 'notes');
+  await tab.evaluate(`
+    globalThis.errors = [];
+    addEventListener('error', (event) => (errors.push(event.error.name), event.preventDefault()));
+    yjsDocMap.get('notes').once('update', () => JSON.parse('{'));`);
+
+  for (const text of ['a', 'aa', 'aaa']) {
+    await type(tab, 'a');
+    await expectText(outsider, text);
+  }
+  expect(await tab.evaluate('errors')).toEqual(['SyntaxError']);
+});

@@ -10,7 +10,7 @@ import { createRoot } from 'react-dom/client';
 import { IndexeddbPersistence } from 'y-indexeddb';
 import { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
-import { sharedSocket } from '../../../src/index.ts';
+import { guardListeners, sharedSocket } from '../../../src/index.ts';
 
 /** Defined by the guide's snippet. */
 declare const providerFactory: ComponentProps<typeof CollaborationPlugin>['providerFactory'];
@@ -60,10 +60,12 @@ async function untilStorageHasAnswered(name: string): Promise<void> {
 
 // The imports of the guide's snippet.
 Object.assign(globalThis, {
+  guardListeners,
   sharedSocket,
   WebsocketProvider,
   IndexeddbPersistence,
   Y,
   userId,
+  yjsDocMap,
   app,
 });

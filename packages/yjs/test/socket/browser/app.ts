@@ -6,7 +6,7 @@ import * as version3 from 'hocuspocus-provider-3';
 import type { Awareness } from 'y-protocols/awareness';
 import { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
-import { sharedSocket } from '../../../src/index.ts';
+import { guardListeners, sharedSocket } from '../../../src/index.ts';
 import type { ServerKind } from '../servers.ts';
 
 export interface Entry {
@@ -167,7 +167,7 @@ console.warn = (...parts: unknown[]) => warnings.push(parts.join(' '));
 
 export const app = {
   // The imports of the guide's first snippet.
-  ...{ Y, WebsocketProvider, sharedSocket },
+  ...{ Y, WebsocketProvider, guardListeners, sharedSocket },
   warnings,
   /** By room. */
   editors: {} as Record<string, Editor>,

@@ -11,7 +11,7 @@ import {
 import { createElement, StrictMode, useEffect } from 'react';
 import { createRoot } from 'react-dom/client';
 import * as Y from 'yjs';
-import { sharedSocket } from '../../../src/index.ts';
+import { guardListeners, sharedSocket } from '../../../src/index.ts';
 
 function Editor() {
   const room = useHocuspocusProvider();
@@ -32,4 +32,11 @@ function mount(websocketProvider: provider.HocuspocusProviderWebsocket): void {
 
 // The imports and placeholders of the guide's snippet.
 const placeholders = { doc: new Y.Doc(), userId: 'ann', getToken: async () => 'token' };
-Object.assign(globalThis, { ...provider, ...placeholders, sharedSocket, mount, app: {} });
+Object.assign(globalThis, {
+  ...provider,
+  ...placeholders,
+  guardListeners,
+  sharedSocket,
+  mount,
+  app: {},
+});

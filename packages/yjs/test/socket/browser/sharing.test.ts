@@ -21,7 +21,7 @@ describe('y-websocket', () => {
       `${source} doc.getText('text').insert(0, 'a'); globalThis.doc = doc`,
       { loader: 'ts' },
     );
-    const script = `(({ Y, WebsocketProvider, sharedSocket }, userId) => { ${code} })(app, 'ann')`;
+    const script = `(({ Y, WebsocketProvider, guardListeners, sharedSocket }, userId) => { ${code} })(app, 'ann')`;
     const [first, second] = [await office.newTab(), await office.newTab()];
     const text = (await office.server.document('my-document')).getText('text');
     for (const tab of [first, second]) await tab.page.evaluate(script);
