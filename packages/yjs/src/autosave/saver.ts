@@ -1,13 +1,15 @@
+import type { DoyenNode } from '@doyen/core';
 import { Alarm, abortable, DoyenError, watchPage } from '@doyen/core/internal';
 import * as Y from 'yjs';
 import type { DoyenProvider } from '../provider/provider.ts';
-import type { SaveListener } from '../provider/room-session.ts';
-import { isolate } from '../provider/router.ts';
+import { hasEnded, type SaveListener } from '../provider/room-session.ts';
 import { hasReached } from '../provider/update.ts';
 import { Attempts } from './attempts.ts';
-import { covers, type Edits, editsOf, updateBeyond, without } from './edits.ts';
+import { Backlog, type Visit } from './backlog.ts';
+import { covers, type Edits, editsOf, without } from './edits.ts';
 import { type Endpoint, isRefusal, type PostOptions, post, type Reply } from './endpoint.ts';
 import { nextRequestAt } from './schedule.ts';
+import { ClosedSource, OpenSource, type Source } from './source.ts';
 import { UnsavedEdits } from './unsaved-edits.ts';
 
 /**
@@ -22,13 +24,13 @@ export class Saver implements SaveListener {
   );
   /** Whether the document has included the server's copy. */
   isLoaded = false;
-  /** Whether it has stopped following the document. */
-  isClosed = false;
-  readonly #provider: DoyenProvider;
-  /** What is saved. Once this is closed, it is a copy, which later edits cannot reach. */
-  #doc: Y.Doc;
+  /** Set until it is closed. Each of these would then keep the parsed document in memory. */
+  #open: { readonly provider: DoyenProvider; readonly notify: () => void } | undefined;
+  /** Its place in a backlog once it is closed. Without a `node`, that is the page's backlog. */
+  #waiting: { readonly visit: Visit; readonly node: DoyenNode | undefined } | undefined;
+  #source: Source;
+  readonly #room: string;
   readonly #endpoint: Endpoint;
-  readonly #notify: () => void;
   readonly #jitter = Math.random();
   /** Aborts once it is closed and has nothing more to try. */
   readonly #end = new AbortController();
@@ -40,15 +42,14 @@ export class Saver implements SaveListener {
 
   /** @param notify - Called whenever the public state may have changed. */
   constructor(provider: DoyenProvider, endpoint: Endpoint, notify: () => void) {
-    this.#provider = provider;
-    this.#doc = provider.doc;
+    this.#open = { provider, notify };
+    this.#source = new OpenSource(provider.doc);
+    this.#room = provider.room;
     this.#endpoint = endpoint;
-    this.#notify = notify;
 
     const { doc, session } = provider;
-    this.unsaved.add(Y.snapshot(doc), { isOwn: true });
-    // An edit is recorded before any observer can call `flush()` or `destroy()`. Neither event is
-    // `update`, which would not get here if an earlier listener threw, as y-indexeddb's can.
+    this.unsaved.add(Y.snapshot(doc), { isOwn: true, isNew: doc.store.clients.has(doc.clientID) });
+    // An edit is recorded before any observer can call `flush()` or `destroy()`.
     doc.on('beforeObserverCalls', this.#record);
     doc.on('afterTransaction', this.onChange);
     session.saveListeners.add(this);
@@ -82,22 +83,30 @@ export class Saver implements SaveListener {
 
   /** Stops following the document, and starts to save the rest. */
   close(): void {
-    this.isClosed = true;
-    const { doc, session } = this.#provider;
+    if (!this.#open) return;
+    const { provider, notify } = this.#open;
+    const { doc, node, session } = provider;
+    this.#open = undefined;
     doc.off('beforeObserverCalls', this.#record);
     doc.off('afterTransaction', this.onChange);
     session.saveListeners.delete(this);
 
     // The application may now empty or reuse its document. Copying a large one takes a while, so
     // that is skipped if no request can follow.
-    this.#doc = new Y.Doc({ gc: doc.gc, gcFilter: doc.gcFilter });
-    if (this.unsaved.hasAny || this.attempts.current) {
-      Y.applyUpdate(this.#doc, Y.encodeStateAsUpdate(doc));
-    }
+    const isNeeded = this.unsaved.hasAny || this.attempts.current;
+    this.#source = new ClosedSource(isNeeded ? doc : new Y.Doc(), this.unsaved.receipt);
 
-    if (this.unsaved.hasAny) void this.attempts.start();
-    closedSavers.add(this);
+    if (this.unsaved.hasAny) {
+      void this.attempts.start();
+      this.#wait(this.#describeVisit(node.cluster), node);
+    }
     this.onChange();
+    notify();
+  }
+
+  /** Whether it has stopped following the document. */
+  get isClosed(): boolean {
+    return !this.#open;
   }
 
   /** A failure matters only while there is something to load or to save. */
@@ -110,7 +119,7 @@ export class Saver implements SaveListener {
     const { unsaved } = this;
     const oldestBefore = unsaved.since;
     unsaved.extendReceipt(news);
-    this.isLoaded ||= hasReached(this.#provider.doc, news.sv);
+    if (this.#open) this.isLoaded ||= hasReached(this.#open.provider.doc, news.sv);
 
     // Otherwise a page that cannot reach the server itself would show an error at each keystroke.
     const hasSavedOldest = oldestBefore === undefined || unsaved.since !== oldestBefore;
@@ -125,32 +134,33 @@ export class Saver implements SaveListener {
     }
 
     this.#schedule();
-    this.#notify();
+    this.#open?.notify();
   };
 
   /** Edits from a local copy count as the page's own, although their transaction is not `local`. */
   readonly #record = (transaction: Y.Transaction): void => {
     this.#hasDeleted ||= transaction.deleteSet.clients.size > 0;
-    this.unsaved.add(editsOf(transaction), { isOwn: transaction.origin !== this.#provider });
+    const isOwn = transaction.origin !== this.#open?.provider;
+    this.unsaved.add(editsOf(transaction), { isOwn, isNew: transaction.local });
   };
 
   /** This may be the page's last task, so it cannot wait for a request that is under way. */
   readonly #saveIfHidden = (): void => {
     if (!document.hidden || !this.unsaved.hasAny) return;
-    const shown = Y.snapshot(this.#doc);
+    const shown = this.#source.edits;
     // If this fails and the page lives on, the next attempt reports that.
     this.#exchange(this.unsaved.receipt ?? Y.emptySnapshot, shown).catch(() => undefined);
   };
 
   readonly #warnIfUnsaved = (event: Event): void => {
-    if (!this.unsaved.hasOwn) return;
+    if (!this.unsaved.hasWork) return;
     event.preventDefault();
     // Chrome before 119 ignores `preventDefault()` here.
     event.returnValue = true;
   };
 
   async #save(options: PostOptions): Promise<void> {
-    const shown = Y.snapshot(this.#doc);
+    const shown = this.#source.edits;
     this.#hasDeleted = false;
 
     // Without a receipt, assume that the server has everything, so that the request only loads. A
@@ -170,26 +180,23 @@ export class Saver implements SaveListener {
    * @param shown - The document's edits before the request.
    */
   async #exchange(known: Edits, shown: Edits, options: PostOptions = {}): Promise<Edits> {
-    const doc = this.#doc;
-    const request = { stateVector: Y.encodeStateVector(doc), update: updateBeyond(known, doc) };
-    const reply = await post(this.#endpoint, request, options);
+    const reply = await post(this.#endpoint, this.#source.request(known), options);
     const { receipt } = reply;
 
     // Members have loaded the older deletions themselves, which can be 100 kB. One that has missed
     // some finds that the receipt does not cover its edits, and sends a request of its own.
     const previous = this.unsaved.receipt;
     const news = previous ? without(receipt, previous) : Y.emptySnapshot;
-    this.#provider.session.sendReceipt(Y.createSnapshot(news.ds, receipt.sv));
+    this.#open?.provider.session.sendReceipt(Y.createSnapshot(news.ds, receipt.sv));
 
     // The receipt comes first, so that the reply's edits are not taken for unsaved ones.
     this.unsaved.replaceReceipt(receipt, shown);
-    if (!this.isClosed) this.#apply(reply);
+    if (this.#open) this.#apply(this.#open.provider.doc, reply);
     this.onChange();
     return receipt;
   }
 
-  #apply({ update, receipt }: Reply): void {
-    const { doc } = this.#provider;
+  #apply(doc: Y.Doc, { update, receipt }: Reply): void {
     let failure: { readonly cause: unknown } | undefined;
     try {
       // Without an origin, Undo would remove the loaded text.
@@ -202,11 +209,6 @@ export class Saver implements SaveListener {
       throw new DoyenError('save-failed', 'autosave(): the reply cannot be applied.', failure);
     }
     this.isLoaded = true;
-
-    // The update was applied, so the error is that of one of the application's observers.
-    isolate(() => {
-      if (failure) throw failure.cause;
-    });
   }
 
   #schedule(): void {
@@ -218,22 +220,46 @@ export class Saver implements SaveListener {
     this.#next = undefined;
     if (at === undefined) return;
     const delayMs = Math.max(0, at - performance.now());
-    const start = () => void this.attempts.start({ isRetry: this.attempts.failureCount > 0 });
-    this.#next = { at, alarm: new Alarm(start, delayMs) };
+    this.#next = { at, alarm: new Alarm(() => this.#onDue(), delayMs) };
+  }
+
+  #onDue(): void {
+    if (this.#waiting?.node && hasEnded(this.#waiting.node)) this.#wait(this.#waiting.visit);
+    void this.attempts.start({ isRetry: this.attempts.failureCount > 0 });
   }
 
   get #nextRequestAt(): number {
-    const { node, session } = this.#provider;
+    const { node, session } = this.#open?.provider ?? {};
     return nextRequestAt({
-      isInCharge: this.isClosed || session.isAlone || node.leadership.current?.id === node.id,
+      isInCharge: !node || session?.isAlone || node.leadership.current?.id === node.id,
       jitter: this.#jitter,
       last: this.attempts.last,
       failureCount: this.attempts.failureCount,
       isStillTooLarge: this.attempts.last?.error?.code === 'too-large' && !this.#hasDeleted,
-      closedCount: this.isClosed ? closedSavers.size : 0,
+      closedCount: this.#backlog?.size ?? 0,
       unsavedSince: this.unsaved.since,
       receiptAt: this.unsaved.receiptAt,
     });
+  }
+
+  #describeVisit(cluster: string): Visit {
+    return {
+      address: JSON.stringify([this.#endpoint.url, cluster, this.#room]),
+      edits: this.#source.edits,
+      isReadOnly: () => !this.unsaved.hasWork,
+      stop: () => this.#stop(),
+    };
+  }
+
+  /** Moves to a node's backlog, or to the page's. */
+  #wait(visit: Visit, node?: DoyenNode): void {
+    this.#backlog?.delete(visit);
+    this.#waiting = { visit, node };
+    this.#backlog?.add(visit);
+  }
+
+  get #backlog(): Backlog | undefined {
+    return this.#waiting && Backlog.of(this.#waiting.node);
   }
 
   /** A refusal can be temporary, as with an expired token, or a proxy's 404 during a deploy. */
@@ -255,21 +281,16 @@ export class Saver implements SaveListener {
 
   #giveUp(reason: string): void {
     if (this.#end.signal.aborted) return;
-    console.warn(
-      '%s',
-      `[doyen] The closed document "${this.#provider.room}" was not saved: ${reason}`,
-    );
+    console.warn('%s', `[doyen] The closed document "${this.#room}" was not saved: ${reason}`);
     this.#stop();
   }
 
   #stop(): void {
     this.#end.abort();
-    closedSavers.delete(this);
+    if (this.#waiting) this.#backlog?.delete(this.#waiting.visit);
     this.#schedule();
   }
 }
 
-/** Those that are still trying to save. Each keeps its document in memory. */
-const closedSavers = new Set<Saver>();
 /** How long a closed document is retried while the endpoint refuses it. */
 const REFUSAL_MS = 30_000;

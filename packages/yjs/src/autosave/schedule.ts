@@ -12,7 +12,7 @@ export interface ScheduleFacts {
   readonly failureCount: number;
   /** Whether the last attempt's edits were too large, and nothing has been deleted since. */
   readonly isStillTooLarge: boolean;
-  /** If the document is closed, how many of the page's closed documents are waiting to be saved. */
+  /** If the document is closed, how many closed documents are waiting in its backlog. */
   readonly closedCount: number;
   /** When the oldest unsaved edit reached the page, if there is one. */
   readonly unsavedSince: number | undefined;

@@ -19,11 +19,18 @@ export class UnsavedEdits {
   #batches: Batch[] = [];
   /** Those among them that are this page's own. */
   readonly #own = new EditSet();
+  /**
+   * Whether the server really lacks the page's own edits. What a local copy brings is usually saved
+   * already, but only the server's reply can show that.
+   */
+  #isCertain = false;
 
-  add(added: Edits, { isOwn }: { readonly isOwn: boolean }): void {
+  /** `isNew` says that the edits were made in this document, rather than applied to it. */
+  add(added: Edits, { isOwn, isNew }: { readonly isOwn: boolean; readonly isNew?: boolean }): void {
     const edits = without(added, this.receipt ?? Y.emptySnapshot);
     if (isEmpty(edits)) return;
     if (isOwn) this.#own.add(edits);
+    if (isOwn && isNew) this.#isCertain = true;
 
     const at = performance.now();
     const last = this.#batches.at(-1);
@@ -44,6 +51,7 @@ export class UnsavedEdits {
    */
   replaceReceipt(receipt: Edits, shown: Edits): void {
     this.#setReceipt(receipt);
+    this.#isCertain = true;
     this.add(without(shown, union(receipt, this.all)), { isOwn: true });
   }
 
@@ -61,6 +69,11 @@ export class UnsavedEdits {
 
   get hasOwn(): boolean {
     return !this.#own.isEmpty;
+  }
+
+  /** Whether the page has edits of its own that are known to be unsaved. A reader has none. */
+  get hasWork(): boolean {
+    return this.hasOwn && this.#isCertain;
   }
 
   /** When the oldest unsaved edit reached the document. */

@@ -265,3 +265,30 @@ test('Y50: works in a worker', async () => {
   await tab.evaluate("globalThis.worker = new Worker('/main.js', { type: 'module' }); null");
   await stored('worker').toBe('from a worker');
 });
+
+test('Y58, Y59a: reading in an outage keeps no closed document parsed, and causes no warning', async () => {
+  const { server, stored, open } = await start();
+  const tab = await open('/one');
+  await click(tab, 'Type');
+  await stored('one').toBe('x');
+
+  server.isDown = true;
+  for (let count = 0; count < 10; count += 1) {
+    await click(tab, 'two');
+    await textOf(tab).toBe('');
+    await click(tab, 'one');
+    await textOf(tab).toBe('x');
+  }
+  const unload = "dispatchEvent(new Event('beforeunload', { cancelable: true }))";
+  expect(await tab.evaluate(unload)).toBe(true);
+
+  // React keeps a component's previous state until it renders again.
+  await statusOf(tab).toBe('save-failed');
+  await click(tab, 'Type');
+  const countDocuments = async () => {
+    await tab.requestGC();
+    return tab.evaluate('new Set(documents.flatMap((each) => each.deref() ?? [])).size');
+  };
+  await expect.poll(countDocuments, EVENTUALLY).toBeLessThanOrEqual(2);
+  expect(await tab.evaluate(unload)).toBe(false);
+});
