@@ -1,5 +1,6 @@
 import { SYSTEM_CLOCK, setDeadline } from '@doyen/core/internal';
 import type { Target } from './connection.ts';
+import type { LoginWatch } from './login.ts';
 import type { Frame } from './messages.ts';
 import { AUTH, type Head, isAnswer, STEP_1, SYNC, UPDATE } from './protocols/protocol.ts';
 import { resend } from './resend.ts';
@@ -11,8 +12,10 @@ import { warn } from './warnings.ts';
  */
 export class LastEdits {
   readonly #target: Target;
+  readonly #logins: LoginWatch;
   readonly #confirm: (onConfirmed: () => void) => void;
-  readonly #edits = new Set<Frame>();
+  /** Each edit, and whether the page's logins still permit sending it again. */
+  readonly #edits = new Map<Frame, () => boolean>();
   /** The provider's latest login and sync request, with which another socket opens the document. */
   #login: Frame | undefined;
   #request: Frame | undefined;
@@ -29,8 +32,9 @@ export class LastEdits {
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   /** @param confirm - Calls back if the leader has passed on every frame that was sent so far. */
-  constructor(target: Target, confirm: (onConfirmed: () => void) => void) {
+  constructor(target: Target, logins: LoginWatch, confirm: (onConfirmed: () => void) => void) {
     this.#target = target;
+    this.#logins = logins;
     this.#confirm = confirm;
   }
 
@@ -42,12 +46,13 @@ export class LastEdits {
 
     // An answer to a sync request is not kept. It lists every deletion, so even a reader has one.
     if (step === UPDATE && this.#state !== 'refused' && this.#edits.size < MAX_UNCONFIRMED_EDITS) {
-      this.#edits.add(frame);
+      this.#edits.set(frame, this.#logins.permit());
     }
     this.#watch();
   }
 
   onDelivered(head: Head): void {
+    this.#logins.onAnswer();
     if (isAnswer(head)) this.#state = 'synced';
 
     // Sending refused edits again could only succeed with the cookie of the next user.
@@ -76,7 +81,10 @@ export class LastEdits {
         // Without a request, the provider had not opened the document, and no socket would save.
         if (this.#edits.size === 0 || !this.#request) return;
         if (Date.now() > leftAt + MAX_RESEND_DELAY_MS) throw new Error('the page was paused');
-        await resend(this.#target, this.#login, [...this.#edits, this.#request]);
+
+        const permits = [...this.#edits.values()];
+        const isOutdated = () => !permits.every((isPermitted) => isPermitted());
+        await resend(this.#target, this.#login, [...this.#edits.keys(), this.#request], isOutdated);
       } catch (error) {
         warn(`A closed document's last edits may be lost: ${(error as Error).message}.`);
       } finally {
@@ -115,7 +123,7 @@ export class LastEdits {
   }
 
   #ask(): void {
-    const asked = [...this.#edits];
+    const asked = [...this.#edits.keys()];
     clearTimeout(this.#timer);
     this.#askedAt = Date.now();
     this.#confirm(() => {

@@ -7,10 +7,14 @@ import { isAnswer, readHead } from './protocols/protocol.ts';
  * the server already has.
  *
  * @param frames - The last is a sync request, whose answer shows that the server has read them.
+ * @param isOutdated - Whether the socket could carry the cookie of the next user.
  */
-export function resend(target: Target, login: Frame | undefined, frames: Frame[]): Promise<void> {
-  const { protocol, url, subprotocols, user } = target;
-  const isOutdated = (): boolean => Boolean(user) && user !== latestUser;
+export function resend(
+  { protocol, url, subprotocols }: Target,
+  login: Frame | undefined,
+  frames: Frame[],
+  isOutdated: () => boolean,
+): Promise<void> {
   if (isOutdated()) throw new Error(OUTDATED);
 
   const socket = new WebSocket(url, [...subprotocols]);
@@ -44,13 +48,6 @@ export function resend(target: Target, login: Frame | undefined, frames: Frame[]
     };
   });
 }
-
-/** Records who is logged in. A new socket would carry their cookie, whoever made the edits. */
-export function setLatestUser(user: string): void {
-  latestUser = user;
-}
-
-let latestUser: string | undefined;
 
 const OUTDATED = 'another user has logged in';
 const RESEND_MS = 10_000;

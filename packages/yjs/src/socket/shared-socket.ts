@@ -10,11 +10,11 @@ import {
 import type { Target } from './connection.ts';
 import type { Group } from './group.ts';
 import { groupAmongTabs, groupOnNode, groupsOn } from './groups.ts';
+import { beginLogin } from './login.ts';
 import type { UnshareReason } from './messages.ts';
 import { HOCUSPOCUS } from './protocols/hocuspocus.ts';
 import type { Protocol } from './protocols/protocol.ts';
 import { Y_WEBSOCKET } from './protocols/y-websocket.ts';
-import { setLatestUser } from './resend.ts';
 import { type Route, VirtualSocket } from './virtual-socket.ts';
 import { explainUnshared } from './warnings.ts';
 
@@ -50,6 +50,8 @@ export interface NodeSocketOptions {
  * If a provider is destroyed during a failover, its last edits are sent over a short-lived
  * WebSocket. The browser warns before it closes a page whose edits are held up.
  *
+ * A socket never sees the document, so also call `guardListeners()` for it.
+ *
  * @param protocol - What the provider speaks.
  * @param options - `user`, or with y-websocket `node`.
  * @throws TypeError for an unknown protocol or option, or unless exactly one of `user` and `node`
@@ -84,7 +86,7 @@ export function sharedSocket(
 export function sharedSocket(name: string, options: Options): typeof WebSocket {
   const protocol = checkArguments(name, options);
   const { user, node } = options;
-  if (user) setLatestUser(user);
+  if (user) beginLogin(user);
 
   // Start answering other members now. If this node leads without a socket of its own, their
   // requests would otherwise go unanswered until they time out.

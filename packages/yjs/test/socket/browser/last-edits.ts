@@ -107,6 +107,18 @@ export function describeLastEdits(
     },
   );
 
+  it("Y44b: Ann's last edits arrive, although her page has a second account open", async () => {
+    const { office, first, second, saved } = await openTwo();
+    const other = await start();
+    const elsewhere = { tab: second.tab, room: 'other', user: 'bob', url: other.server.url };
+    await (await office.begin('bob', elsewhere)).until({ isSaved: true });
+
+    await first.tab.stop();
+    await second.run(typeAndLeave);
+    await expect.poll(saved, EVENTUALLY).toBe('ab');
+    first.tab.resume();
+  });
+
   it('Y44a: edits that the server has refused are not sent with the next login', async () => {
     const { office, second } = await openTwo();
     office.server.judge = ({ cookie }) => (cookie === 'login=bob' ? 'write' : 'deny');
