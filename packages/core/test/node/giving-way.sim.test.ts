@@ -34,7 +34,7 @@ describe.each(SETUPS)('%s whose newest code cannot hold it', (setup) => {
     bugs.set('n3', 'blocks');
     await sim.run(10 * MINUTE);
     expect(starts.filter((id) => id === 'n3')).toHaveLength(3);
-    expect(idleSince(from).totalMs).toBeLessThan(15_000);
+    expect(idleSince(from).totalMs).toBeLessThan(25_000);
   });
 
   it('J9d: gives way if it throws, and returns once it works', async () => {
@@ -158,6 +158,17 @@ describe.each(RESOURCES)('%s whose newest code does not open', (setup) => {
     expect(idleSince(from).totalMs).toBeLessThan(withinMs);
     expect(snapshots.get('n1')).toMatchObject({ status: 'ready', isOutdated: true });
     expect(snapshots.get('n3')).toMatchObject({ status: 'ready', isLeader: false });
+  });
+
+  it('H3: gives way although it has recovered from an outage in the same term', async () => {
+    const { sim, bugs, version } = await start(setup);
+    bugs.set('n3', 'refused');
+    await sim.run(15_000);
+    bugs.clear();
+    await sim.run(5 * MINUTE);
+    bugs.set('n3', 'refused');
+    await sim.run(40_000);
+    expect(version()).toBe(1);
   });
 
   it('H3: does not bring old code back for a brief failure', async () => {

@@ -22,7 +22,8 @@ export type Setup = (typeof SETUPS)[number];
 export type Bug = 'throws' | 'blocks' | 'refused' | 'stuck opening';
 
 const STEP_MS = 250;
-const BLOCK_MS = 15_000;
+/** Longer than any tab is waited for (B7d). */
+const BLOCK_MS = 35_000;
 
 /** Members whose work takes a step every 250 ms. They are named `n1`, `n2` and so on. */
 export function versionedCluster(
