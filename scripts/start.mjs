@@ -51,9 +51,12 @@ async function serve({ dev }) {
 function stopOnSignal(demo) {
   // A signal is the normal way to stop, even if another handler exits first.
   process.exitCode = 0;
+  let closing;
   for (const signal of ['SIGINT', 'SIGTERM']) {
-    process.once(signal, async () => {
-      await demo.close();
+    // npm forwards Ctrl-C a second time, which would kill a process that no longer listens.
+    process.on(signal, async () => {
+      closing ??= demo.close();
+      await closing;
       process.exit(0);
     });
   }

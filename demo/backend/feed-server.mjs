@@ -130,5 +130,5 @@ export class FeedServer {
 
 /** @param {number} id */
 function orderOf(id) {
-  return { id, item: ITEMS[id % ITEMS.length] };
+  return { id, seq: id, item: ITEMS[id % ITEMS.length] };
 }

@@ -107,7 +107,7 @@ export function superviseGroup(child) {
  */
 export function exitOnSignal() {
   for (const [signal, code] of Object.entries({ SIGHUP: 129, SIGINT: 130, SIGTERM: 143 }))
-    process.once(signal, () => process.exit(code));
+    process.on(signal, () => process.exit(code));
   process.stdout.on('error', () => process.exit(141));
   if (!process.env['npm_lifecycle_event']) return;
   // npm passes a signal only to the shell that runs its script, which exits and leaves this process

@@ -4,6 +4,8 @@ import { socketUrl } from '../address.ts';
 export interface Order {
   /** Consecutive. */
   readonly id: number;
+  /** The position of this change in the server's log. */
+  readonly seq: number;
   readonly item: string;
 }
 

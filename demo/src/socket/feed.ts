@@ -7,7 +7,7 @@ async function connect(run: FeedContext<Order>) {
   const socket = new WebSocket(`${url}&after=${run.after ?? ''}`);
   socket.onmessage = ({ data }) => {
     const order = JSON.parse(data);
-    run.emit(order, order.id); // the ID is its cursor
+    run.emit(order, order.seq); // numbers changes, not orders
   };
   // Reconnects after 10 s of silence. Omit it for a quiet feed.
   socket.addEventListener('message', run.watchdog(10_000));

@@ -16,7 +16,8 @@ async function loadAccount(): Promise<Account | null> {
   // meantime may be missing from the response, and would be mistaken for a deleted one.
   const saved = savedBoards();
   // The next poll waits for this one, so a request that hangs would end the polling.
-  const response = await fetch('/api/boards', { signal: AbortSignal.timeout(10_000) });
+  const signal = AbortSignal.timeout(10_000);
+  const response = await fetch('/api/boards', { signal, cache: 'no-store' });
   if (response.status === 401) return null;
   if (!response.ok) throw new Error(`The server responded with ${response.status}.`);
   const account: Account = await response.json();

@@ -25,12 +25,12 @@ import type { FeedFactory, FeedOptions, SharedFeed } from './types.ts';
  *   const socket = new WebSocket(`${urlFor(key)}?after=${encodeURIComponent(after ?? '')}`);
  *   socket.onmessage = ({ data }) => {
  *     const order = JSON.parse(data);
- *     emit(order, order.id);
+ *     emit(order, order.seq); // your server's number for this change, and not the order's id
  *   };
  *   socket.onclose = fail;
  *   signal.onabort = () => socket.close();
  *   await new Promise((resolve) => (socket.onopen = resolve));
- * }, { compare: (a, b) => Number(a) - Number(b) }); // if ids are growing numbers, one per event
+ * }, { compare: (a, b) => Number(a) - Number(b) }); // if cursors are growing numbers, one per event
  *
  * // load() fetches a snapshot, and returns its cursor.
  * orders(user.id).listen(apply, { onGap: load });
