@@ -41,7 +41,7 @@ export function selectVictims<Room extends Occupant>(
   // Closing simply the newest would let one large write close many small rooms.
   const candidates = isUnfair ? own : rooms;
   const newest = candidates.findLast(({ bytes }) => bytes >= excessBytes);
-  return newest ? [newest] : takeUntil(candidates.toReversed(), excessBytes);
+  return newest ? [newest] : takeUntil([...candidates].reverse(), excessBytes);
 }
 
 /** Returns as few rooms without visitors as free `excessBytes`, or else all of them. */
