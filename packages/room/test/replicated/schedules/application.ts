@@ -8,8 +8,7 @@ import type { World } from './world.ts';
 
 export const LATEST_VERSION = 3;
 
-/** A pending call is saved after `SAVE_MS` (R38), and must be in the copy after `WATCH_MS`. */
-const SAVE_MS = 300;
+/** A pending call is saved after 300 ms (R38), and must be in the copy after this long. */
 const WATCH_MS = 1000;
 /** With more pending calls, a preview can lag behind the value (R22b). */
 const LONG_QUEUE = 256;
@@ -72,9 +71,11 @@ export class Application {
       const hasPartialLog = this.#world.build.partialLogs.has(this.node.instance);
       observer.onRollback(state.isReady ? state.value.log : null, event, hasPartialLog);
     });
+    const { unpreviewed } = this.#world.history;
     state.subscribe(({ version: current, log }) => {
       if (!state.isReady || state !== this.state) return;
       this.#world.history.check(current >= this.version, 'not-migrated', observer.name);
+      if (state.isOutdated) for (const id of observer.pending.keys()) unpreviewed.add(id);
       if (log !== observer.log && observer.onChange(log)) this.#checkPreview();
     });
   }
@@ -107,8 +108,9 @@ export class Application {
     if (action === 'buy') world.history.seats.set(id, Math.floor(world.sim.now / SEAT_MS));
     if (action === 'rename') world.history.renames.set(id, new Set());
     // Before it is ready, a page may have no copy to save the call in.
-    if (action !== 'read' && world.has('forking') && state.isReady && !state.isOutdated)
-      this.#watchWaiting(id, state);
+    if (action !== 'read' && world.has('forking') && state.isReady) this.#watchWaiting(id, state);
+    if (action === 'read') world.history.reads.add(id);
+    if (state.isOutdated) world.history.unpreviewed.add(id);
     const eventCount = this.node.events.length;
     try {
       const isLarge = action === 'add' && world.has('slow') && world.chance(0.08);
@@ -141,9 +143,6 @@ export class Application {
   #watchWaiting(id: string, state: object, remainingMs = WATCH_MS): void {
     const world = this.#world;
     if (state !== this.state || !this.observer.pending.has(id)) return;
-    // Unless the application reads it, a preview first runs when the call is saved. Code that has
-    // become outdated by then previews nothing (R14), so it has shown nothing to keep (R38).
-    if (this.state.isOutdated && remainingMs >= WATCH_MS - SAVE_MS) return;
     if (remainingMs <= 0) return void this.observer.shown.add(id);
     const passedMs = world.slowPages.has(this.node.instance) ? 0 : 100;
     world.later(this.node, 100, () => this.#watchWaiting(id, state, remainingMs - passedMs));
@@ -298,7 +297,8 @@ function openLog(world: World, node: SimNode, version: number) {
         // caller never got.
         const run = `${id} ${call.firstRunAt}`;
         if (call.isPreview && !call.isReplay) history.previews.add(run);
-        history.check(!call.isReplay || history.previews.has(run), 'failure-replayed', id);
+        const wasWaiting = history.previews.has(run) || history.unpreviewed.has(id);
+        history.check(!call.isReplay || wasWaiting, 'failure-replayed', id);
         history.onRun(id, { isPreview: call.isPreview, hasThrown: true });
         append(draft, id);
         throw new Error(`refused ${id}`);

@@ -48,6 +48,9 @@ export class History {
   readonly refused = new Set<string>();
   /** The previews of calls that always throw, as `id time`. */
   readonly previews = new Set<string>();
+  /** Calls that were pending on an outdated page, which saves them without a preview (R38a). */
+  readonly unpreviewed = new Set<string>();
+  readonly reads = new Set<string>();
   /** For each rename, the titles that it has replaced in a preview or in a run for its own page. */
   readonly renames = new Map<string, Set<string>>();
   /** The entries of replayed renames that have replaced any other title. */
@@ -67,9 +70,13 @@ export class History {
     return this.observers.filter((observer) => observer.device === device);
   }
 
-  /** A purchase conflicts if it was saved while its preview found the seat taken (R38a). */
+  /**
+   * A purchase conflicts if it was saved while its preview found the seat taken, and a read if it
+   * was saved without a preview (R38a).
+   */
   canConflict(id: string): boolean {
-    return this.seats.has(id) || this.renames.has(id);
+    const isBlindRead = this.reads.has(id) && this.unpreviewed.has(id);
+    return this.seats.has(id) || this.renames.has(id) || isBlindRead;
   }
 
   /** Records a run of an action that can throw. */
@@ -208,7 +215,9 @@ export class Observer {
     hasPartialLog: boolean,
   ): void {
     const history = this.#history;
-    history.check(!this.isStrict || calls.length === 0, 'rolled-back', this.name);
+    // An outdated page's calls first run when the next page replays them, and can fail then (R38a).
+    const isFirstRun = calls.every(({ input }) => history.unpreviewed.has(idOfInput(`${input}`)));
+    history.check(!this.isStrict || isFirstRun, 'rolled-back', this.name);
     const mayTruncate = history.mayTruncate || hasPartialLog;
     history.check(!isTruncated || mayTruncate, 'spurious-truncation', this.name);
     history.check(isTruncated || calls.length > 0, 'empty-notice', this.name);
