@@ -70,6 +70,13 @@ export function namedRoom(options: NamedRoomOptions = {}) {
         },
         addLater: (_, item: string, call: ActionContext) => call.after(500, 'add', item),
         addIn: (_, ms: number, call: ActionContext) => call.after(ms, 'add', `after ${ms} ms`),
+        pop: (list) => list.pop(),
+        /** Sets timers that add the joined parts, and delete them again. */
+        flash(_, parts: string[], call: ActionContext) {
+          call.after(5000, 'join', parts);
+          call.after(6000, 'pop');
+        },
+        join: (list, parts: string[]) => list.push(parts.join('')),
         read: (_, { bytes = 0 }: { bytes?: number; padding?: string }) => 'x'.repeat(bytes),
         echo: (_, input: unknown) => input,
         online: (_, __: undefined, call: ActionContext) => call.online,

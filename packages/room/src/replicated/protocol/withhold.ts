@@ -37,7 +37,7 @@ export function snapshotFor(recipient: string, snapshot: Snapshot, env: Trust): 
 /** Whether a call is a blank. Its replay would fail, and make the real call seem a duplicate. */
 export const isWithheld = ({ name }: LoggedCall): boolean => /^ +$/.test(name);
 
-const withholdsFrom = (recipient: string, env: Trust): boolean =>
+export const withholdsFrom = (recipient: string, env: Trust): boolean =>
   env.isServer(env.self) && !env.trusts(recipient);
 
 function withhold(call: LoggedCall<number>): LoggedCall<number> {

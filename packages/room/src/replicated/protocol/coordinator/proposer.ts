@@ -52,7 +52,7 @@ export class Proposer {
   }
 
   addFollower(report: Report): void {
-    this.followers.set(report.instance, new Follower(this.#context.env, report.instance, report));
+    this.followers.set(report.instance, new Follower(this.#context, report.instance, report));
   }
 
   onCalls(from: Member, message: Message<'calls'>): void {

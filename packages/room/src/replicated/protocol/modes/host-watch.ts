@@ -106,4 +106,4 @@ export class HostWatch {
 
 /** A gap or a deploy of 3 s, and the time to connect. */
 const GAP_MS = 4000;
-const OUTAGE_MS = GAP_MS + MAX_REDIAL_MS;
+export const OUTAGE_MS: number = GAP_MS + MAX_REDIAL_MS;
