@@ -64,8 +64,12 @@ export class Proposer {
   }
 
   onAccepted(from: string, message: Message<'accepted'>): void {
-    this.followers.get(from)?.onAccepted(message);
-    if (this.followers.has(from)) this.#executor.onSettled(from, message.settledId);
+    const follower = this.followers.get(from);
+    if (!follower) return;
+
+    follower.onAccepted(message);
+    this.#executor.onSettled(from, message.settledId);
+    this.#executor.timerStake.onAccepted(from, follower.stamp, this.head);
   }
 
   /** Takes back the step in flight. Nothing holds it, so its stamp can be used again (R20a). */
@@ -108,11 +112,13 @@ export class Proposer {
     const { env } = this.#context;
     const { head } = this;
     const start = { ...head, step: head.step + 1, time: this.#time, voters: this.#nextVoters() };
-    const next = reviewProvisional(this.#executor.run(start));
+    const stake = head.stake + this.#executor.timerStake.take(head);
+    const next = reviewProvisional(this.#executor.run({ ...start, stake }));
 
     const hasWork =
       next.callers !== head.callers ||
       next.index > head.index ||
+      next.stake > head.stake ||
       next.provisional !== head.provisional ||
       this.#holdsOldValue;
     if (hasWork || (next.voters !== head.voters && !this.#isAwaitingCalls)) {
