@@ -1,6 +1,6 @@
 import type { TransportHandler } from '@doyen/core';
 import { Alarm, GREETING_MS, MAX_REDIAL_MS } from '@doyen/core/internal';
-import { attempt, CLOSE } from '@doyen/core/internal/network';
+import { attempt, CLOSE, refuse } from '@doyen/core/internal/network';
 import type { Socket } from '@doyen/core/websocket';
 import { encodeInquiry, type Inquiry, RUN, STAND_BY } from './room-protocol.ts';
 
@@ -42,7 +42,7 @@ export class Standby {
 
     const socket = this.#socket;
     this.#socket = undefined;
-    if (socket) attempt(() => socket.close(CLOSE.done));
+    if (socket) refuse(socket, CLOSE.done, '');
   }
 
   #ask(): void {

@@ -3,6 +3,7 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import path from 'node:path';
+import { createSignalingServer } from '@doyen/signaling/node';
 import { build } from 'esbuild';
 import { type TestContext, test } from 'vitest';
 import { createRoomServer } from '../../src/node/index.ts';
@@ -13,7 +14,7 @@ const BACKEND = `
   import { once } from 'node:events';
   import { joinRoom } from '@doyen/room';
   const actions = { add: (list, item) => list.push(item) };
-  const access = { cluster: 'list', server: process.env.SERVER, persist: false };
+  const access = { cluster: 'list', server: process.env.ORIGIN + '/rooms', persist: false };
   const room = await joinRoom({ ...access, initial: [], actions });
   room.node.addEventListener('fault', () => undefined);
   await room.actions.add('one', { final: true });
@@ -22,13 +23,27 @@ const BACKEND = `
   process.disconnect();
   await room.leave();`;
 
+const SIGNALING_CLIENT = `
+  import { once } from 'node:events';
+  import { roomIdOf } from '@doyen/signaling';
+  import { connectSignaling } from '@doyen/signaling/internal';
+  const client = connectSignaling({ url: process.env.ORIGIN + '/v1', room: roomIdOf('list') });
+  await once(client, 'ready');
+  process.send('joined');
+  await once(process, 'message');
+  process.disconnect();
+  client.close();`;
+
 /** Starts a backend that reaches its server through a proxy, which `silence()` blocks. */
-async function startBackend(context: TestContext) {
+async function startBackend(context: TestContext, contents = BACKEND) {
   const folder = createFolder(context);
   const directory = path.join(folder, 'rooms');
-  const rooms = createRoomServer({ initial: [], actions, directory, authorize: () => true });
-  context.onTestFinished(() => rooms.close());
-  const { port } = await rooms.listen();
+  const server =
+    contents === BACKEND
+      ? createRoomServer({ initial: [], actions, directory, authorize: () => true })
+      : createSignalingServer({ origins: '*', iceServers: [] });
+  context.onTestFinished(() => server.close({ spreadMs: 0 }));
+  const { port } = await server.listen();
 
   const sockets: Socket[] = [];
   let isOpen = true;
@@ -44,9 +59,9 @@ async function startBackend(context: TestContext) {
   });
 
   const outfile = path.join(folder, 'backend.mjs');
-  const stdin = { contents: BACKEND, resolveDir: import.meta.dirname };
+  const stdin = { contents, resolveDir: import.meta.dirname };
   await build({ ...FOR_NODE, stdin, outfile });
-  const env = { SERVER: `ws://127.0.0.1:${(proxy.address() as AddressInfo).port}/rooms` };
+  const env = { ORIGIN: `ws://127.0.0.1:${(proxy.address() as AddressInfo).port}` };
   const child = fork(outfile, { env, execArgv: [] });
   context.onTestFinished(() => void child.kill('SIGKILL'));
   await once(child, 'message');
@@ -66,6 +81,12 @@ async function startBackend(context: TestContext) {
 
 test.concurrent('W8l: a backend exits after it leaves a silent server', async (context) => {
   const backend = await startBackend(context);
+  backend.silence();
+  await backend.expectExit();
+});
+
+test.concurrent('W8l: so does a client that closes its socket to signaling', async (context) => {
+  const backend = await startBackend(context, SIGNALING_CLIENT);
   backend.silence();
   await backend.expectExit();
 });

@@ -1,3 +1,4 @@
+import { unref } from '@doyen/core/internal';
 import { type Closure, DROPPED, type Frame } from './messages.ts';
 import {
   type Client,
@@ -155,6 +156,7 @@ export class Connection implements RoutedConnection {
     this.state = 'closed';
     clearTimeout(this.#timer);
     this.#socket.close();
+    unref(this.#socket);
   }
 
   write(frame: Frame): void {

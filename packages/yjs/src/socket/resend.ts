@@ -1,3 +1,4 @@
+import { unref } from '@doyen/core/internal';
 import type { Target } from './connection.ts';
 import type { Frame } from './messages.ts';
 import { isAnswer, readHead } from './protocols/protocol.ts';
@@ -21,6 +22,8 @@ export function resend(
   socket.binaryType = 'arraybuffer';
   const send = (frame: Frame): void => socket.send(frame as Uint8Array<ArrayBuffer>);
   const timer = setTimeout(() => socket.close(), RESEND_MS);
+  // The timer keeps a process running for the attempt. The socket could do so forever (W8l).
+  unref(socket);
 
   return new Promise((resolve, reject) => {
     socket.onopen = () => {
