@@ -88,6 +88,15 @@ export function loginOutageTests(start: StartSite): void {
     context.expect(await expectOneJob(context, pages)).not.toBe(runner);
   });
 
+  test('D53: a user who is out alone gives way to a newcomer, even after a deploy', async (context) => {
+    const { site, pages, runner } = await openPages(context, ['ann']);
+    await setLogin([runner], 'failing');
+    await site.deploy();
+    pages.push(await openPage(site, 'bob'));
+    await sleep(SETTLING_MS);
+    context.expect(await expectOneJob(context, pages)).not.toBe(runner);
+  });
+
   test('D53: the last page out keeps the job, and passes it on when it closes', async (context) => {
     const { pages, runner: first } = await openPages(context, ['ann', 'bob']);
     await setLogin([first], 'failing');
