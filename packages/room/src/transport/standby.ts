@@ -18,14 +18,18 @@ interface StandbyOptions extends Pick<Inquiry, 'pass' | 'instance'> {
  * Every such page elects itself, so it keeps asking the server whether it may run its job (D53).
  *
  * It asks over sockets of its own, because the dialer's may be waiting for `token()` or
- * `authorize`. Without an answer, the last one stands.
+ * `authorize`.
  */
 export class Standby {
   readonly #options: StandbyOptions;
   /** Waits for the next inquiry, or for the answer to one. Unset while the page does not ask. */
   #alarm: Alarm | undefined;
   #socket: Socket | undefined;
-  #isStandingBy = false;
+  /**
+   * Set while the page stands by. It lapses unless the server repeats it, or a page that has gone
+   * offline since would never run its job.
+   */
+  #order: Alarm | undefined;
 
   constructor(options: StandbyOptions) {
     this.#options = options;
@@ -37,6 +41,11 @@ export class Standby {
   }
 
   stop(): void {
+    this.#order?.cancel();
+    this.#stopAsking();
+  }
+
+  #stopAsking(): void {
     this.#alarm?.cancel();
     this.#alarm = undefined;
 
@@ -51,11 +60,11 @@ export class Standby {
     const isConnecting = state !== 'none' && attempt(() => (this.#socket = connect()));
     const socket = this.#socket;
     if (!isConnecting || !socket) {
-      this.stop();
+      this.#stopAsking();
       return;
     }
 
-    this.#alarm = new Alarm(() => this.stop(), GREETING_MS);
+    this.#alarm = new Alarm(() => this.#stopAsking(), GREETING_MS);
     const inquiry = encodeInquiry({ pass, instance, isRunning: state === 'running' });
     socket.addEventListener('open', () => attempt(() => socket.send(inquiry)));
     for (const type of ['close', 'error'] as const) {
@@ -66,16 +75,26 @@ export class Standby {
   }
 
   #onAnswer(answer: string | undefined): void {
-    this.stop();
+    this.#stopAsking();
     // Asking a server that is down would only add to the load with which it restarts.
     if (answer !== RUN && answer !== STAND_BY) return;
 
     this.onReached();
-    const wasStandingBy = this.#isStandingBy;
-    this.#isStandingBy = answer === STAND_BY;
+    if (answer === RUN) {
+      this.#resume();
+      return;
+    }
 
+    this.#order?.cancel();
+    this.#order = new Alarm(() => this.#resume(), MAX_REDIAL_MS + GREETING_MS);
+    this.#options.handler.lifecycle('denied');
+  }
+
+  #resume(): void {
     // An `admitted` that follows no `denied` from here could lift a denial by signaling.
-    if (this.#isStandingBy) this.#options.handler.lifecycle('denied');
-    else if (wasStandingBy) this.#options.handler.lifecycle('admitted');
+    if (!this.#order) return;
+    this.#order.cancel();
+    this.#order = undefined;
+    this.#options.handler.lifecycle('admitted');
   }
 }

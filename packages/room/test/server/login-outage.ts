@@ -108,6 +108,15 @@ export function loginOutageTests(start: StartSite): void {
     context.expect(await expectOneJob(context, pages)).toBe(first);
   });
 
+  test('D53: a page that stands by runs its job once the server is gone too', async (context) => {
+    const { site, pages, runner: first } = await openPages(context, ['ann', 'bob']);
+    await setLogin([first], 'failing');
+    const last = await expectOneJob(context, pages);
+    await site.kill();
+    await last.room.leave();
+    context.expect(await expectOneJob(context, pages)).toBe(first);
+  });
+
   test('D53: a sole job goes on, beside pages without one, and the room closes', async (context) => {
     const { expect } = context;
     const { site, runner } = await openPages(context, ['ann']);
