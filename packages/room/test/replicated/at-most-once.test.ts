@@ -7,6 +7,7 @@ import { ActionClient } from '../../src/replicated/protocol/client/client.ts';
 import type { BallotContext } from '../../src/replicated/protocol/coordinator/context.ts';
 import { Executor } from '../../src/replicated/protocol/coordinator/executor.ts';
 import { Staging } from '../../src/replicated/protocol/coordinator/staging.ts';
+import { TimerStake } from '../../src/replicated/protocol/coordinator/timer-stake.ts';
 import { type Definition, initialSnapshot } from '../../src/replicated/protocol/definition.ts';
 import type { Environment, NewCopy } from '../../src/replicated/protocol/environment.ts';
 import { callsOf, unpackCalls } from '../../src/replicated/protocol/log.ts';
@@ -270,7 +271,7 @@ function step(head: Snapshot, inbox: { sent?: Message<'calls'>[]; replay?: Logge
     ballot: head.ballot,
     definition: () => definition,
   } as unknown as BallotContext;
-  const executor = new Executor(context, new Staging(context));
+  const executor = new Executor(context, new Staging(context), new TimerStake());
 
   for (const message of inbox.sent ?? []) executor.enqueue(ANN as unknown as Member, message, head);
   if (inbox.replay) executor.onReplay('bob', inbox.replay);

@@ -201,6 +201,68 @@ test('R12a: a clock gains nothing in a pair whose phone comes and goes', async (
   expect([page('n1').value.notes.length, undone]).toEqual([5, []]);
 });
 
+test.each([4, 6])('R12a: nor in a room of %i whose phone does', async (nodes) => {
+  const { sim, page, undone, set } = await meeting(nodes);
+  await set({ name: 'tick', ms: 1000 });
+  await sim.run(3000);
+  sim.net.partition([['n3']]);
+  for (const at of range(5)) await drive(sim, page('n3').actions.note(`${at}`));
+  for (const _ of range(6)) {
+    sim.pause('n2');
+    await sim.run(15_000);
+    sim.resume('n2');
+    await sim.run(15_000);
+  }
+
+  await heal(sim);
+  expect([page('n1').value.notes.length, undone]).toEqual([5, []]);
+});
+
+test('R12a: a clock counts no more in a large room', async () => {
+  const { sim, page, undone, set } = await meeting(8);
+  await set({ name: 'tick', ms: 1000 });
+  await sim.run(3000);
+  sim.net.partition([['n3']]);
+  for (const at of range(3)) await drive(sim, page('n3').actions.note(`${at}`));
+  await sim.run(20_000);
+
+  await heal(sim);
+  expect([page('n1').value.notes.length, undone]).toEqual([3, []]);
+});
+
+test.each([
+  ['the host has been alone for a moment', 3],
+  ['another guest has left', 4],
+])('R12a: the timers count although %s', async (_, nodes) => {
+  const { sim, page, set, sleepAndClick } = await meeting(nodes);
+  await set({ name: 'advance', ms: TURN_MS });
+  if (nodes === 4) {
+    sim.leave('n4');
+    await sim.run(2 * TURN_MS);
+  } else {
+    void sim.sleep(10_000).then(() => sim.leave('n2'));
+    void sim.sleep(12_000).then(() => page(sim.restart('n2').id));
+  }
+
+  await sim.run(1000);
+  await sleepAndClick('n3', 4 * TURN_MS);
+  expect(page('n1').value.hands).toEqual(['n3, replayed']);
+});
+
+test('R12a: the timers count however often the guest has slept without a click', async () => {
+  const { sim, page, set, sleepAndClick } = await meeting(3);
+  await set({ name: 'advance', ms: TURN_MS });
+  for (const _ of range(4)) {
+    sim.pause('n3');
+    await sim.run(TURN_MS + 1000);
+    sim.resume('n3');
+    await sim.run(20_000);
+  }
+
+  await sleepAndClick('n3', 3 * TURN_MS);
+  expect(page('n1').value.hands).toEqual(['n3, replayed']);
+});
+
 test.each(['poll', 'ignore', 'fail'])('R12a: one call outweighs the timer %s', async (name) => {
   const { sim, page, set, sleepAndClick } = await meeting(4);
   await set({ name, ms: 10_000, input: 0 });

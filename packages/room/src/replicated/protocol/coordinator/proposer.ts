@@ -12,6 +12,7 @@ import type { BallotContext } from './context.ts';
 import { Executor } from './executor.ts';
 import { Follower } from './follower.ts';
 import { Staging } from './staging.ts';
+import type { TimerStake } from './timer-stake.ts';
 
 /**
  * Paxos phase 2, repeated: proposes one step at a time. Calls that arrive in the meantime share the
@@ -38,11 +39,11 @@ export class Proposer {
   #committedHistory: History | null = null;
   #committedAt = -Infinity;
 
-  constructor(context: BallotContext, history: History) {
+  constructor(context: BallotContext, history: History, timerStake: TimerStake) {
     this.#context = context;
     this.#history = history;
     this.#staging = new Staging(context);
-    this.#executor = new Executor(context, this.#staging);
+    this.#executor = new Executor(context, this.#staging, timerStake);
     this.proposedAt = context.env.now();
     this.#clockOffset = history.head.time - this.proposedAt;
   }
