@@ -4,7 +4,7 @@ import type { HandoverReason } from '../base/reasons.ts';
 import type { Engine, EngineEvent } from './engine.ts';
 import type { LeaderChangeEvent } from './event.ts';
 import type { Feature, FeatureHost, Proposal } from './feature.ts';
-import type { JobPlacement } from './job-placement.ts';
+import { type JobPlacement, MAX_RECOVERY_MS } from './job-placement.ts';
 
 /**
  * Prefers the highest `version` among the members that have no failed turn (J9).
@@ -21,12 +21,11 @@ export class VersionPreference implements Feature {
   readonly #engine: Engine;
   readonly #placement: JobPlacement;
   readonly #handover: FeatureHost['handover'];
-  /**
-   * When a member that has been silent can be offered leadership again, by instance. For a leader
-   * that was replaced, it is `Infinity` until that member answers.
-   */
+  /** When each former suspect can be offered leadership again, by instance. */
   readonly #steadyAt = new Map<string, number>();
   #termStartedAt = 0;
+  /** When this node last lost leadership in a silence or a merge. */
+  #lostTurnAt = -Infinity;
 
   constructor(
     engine: Engine,
@@ -52,31 +51,22 @@ export class VersionPreference implements Feature {
       // An older member may be the first that could take over from stuck work.
       this.giveWay();
     }
-
-    // A leader that wakes up answers before it learns that its turn has failed, and would get the
-    // work straight back.
-    for (const [instance, steadyAt] of this.#steadyAt) {
-      if (steadyAt < Infinity) continue;
-      const member = this.#engine.members.find((each) => each.instance === instance);
-      if (member && this.#engine.responseTimeoutMs(member.id) > 0) {
-        this.#steadyAt.set(instance, platform.now() + Math.max(wakingMs, LISTING_MS));
-      }
-    }
   }
 
   /**
-   * Counts a failed turn if this node has hung or been cut off as the leader. A clean handover,
-   * such as that of a page that freezes, costs nothing and does not count.
+   * Counts a failed turn if this node has again hung or been cut off as the leader. A clean
+   * handover, such as that of a page that freezes, costs nothing and does not count.
    */
   onSuccession({ id, reason }: Predecessor, successor: Member): void {
-    const former = this.#engine.members.find((member) => member.id === id);
-    if (former && this.isNewer(former) && reason === 'silent')
-      this.#steadyAt.set(former.instance, Infinity);
-
-    const isLost = former?.link === 'self' && (reason === 'silent' || reason === 'merged');
+    const isLost = id === this.#self?.id && (reason === 'silent' || reason === 'merged');
     // A page that has just loaded can lead alone before it meets the others.
     const isNewcomer = reason === 'merged' && this.#engine.isFromOtherSide?.(successor.instance);
-    if (isLost && !isNewcomer) this.giveWay();
+    if (!isLost || isNewcomer) return;
+
+    // Otherwise one `confirm()` would have old code answer this tab's calls for a minute.
+    const now = this.#engine.platform.now();
+    if (now < this.#lostTurnAt + MAX_RECOVERY_MS) this.giveWay();
+    this.#lostTurnAt = now;
   }
 
   /** This node cannot hold the work, so older members may have it, if there are any. */
@@ -115,6 +105,11 @@ export class VersionPreference implements Feature {
   }
 
   veto(member: Member, reason: HandoverReason): string | undefined {
+    // A tab that has just been reloaded into a broken deploy is also the visible one.
+    if (CONVENIENCES.includes(reason) && this.isNewer(member) && this.#hasFailed(member)) {
+      return 'its newer code has been failing';
+    }
+
     const self = this.#self;
     const isGivingWay = self && this.#hasFailed(self) && REPAIRS.includes(reason);
     return this.compare(member) < 0 && !isGivingWay ? 'it has a lower version' : undefined;
@@ -122,6 +117,14 @@ export class VersionPreference implements Feature {
 
   isNewer(member: Member): boolean {
     return this.compare(member) > 0;
+  }
+
+  /**
+   * Whether a newer member should go next when the work fails here too. After more failed turns it
+   * waits like the others, or two broken members could keep the work from a healthy one.
+   */
+  deservesRetry(member: Member): boolean {
+    return this.isNewer(member) && this.#placement.statusOf(member).failedTurns <= 1;
   }
 
   /** Positive if `member` is newer than `other`, and 0 unless both want the work. */
@@ -163,6 +166,7 @@ type Predecessor = NonNullable<LeaderChangeEvent['predecessor']>;
 const REASON = 'outdated-version';
 /** The handovers that restore work which does not run here. */
 const REPAIRS: readonly HandoverReason[] = ['service-failed', 'work-failed', 'work-stuck'];
+const CONVENIENCES: readonly HandoverReason[] = ['hidden', 'shared-worker'];
 /** Time for a member to tell a new leader about its services and its job. */
 const LISTING_MS = 2000;
 const RECHECK_MS = 100;

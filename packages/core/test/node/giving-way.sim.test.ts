@@ -3,12 +3,18 @@ import { service } from '../../src/features/service/index.ts';
 import { SETUPS, type Setup, versionedCluster } from './versioned-cluster.ts';
 
 const MINUTE = 60_000;
+/**
+ * In ten minutes: one that is forgiven, and three that count. A tab can get each of those twice, if
+ * it answers before it has learned that its turn has failed.
+ */
+const MAX_LOST_TURNS = 7;
+const MAX_IDLE_MS = 35_000;
 const RESOURCES = SETUPS.filter((setup) => setup.startsWith('a resource'));
 const TABS = ['a job among tabs', 'a resource'] as const;
 
 /** Starts a cluster, in which a member with the highest version does the work. */
-async function start(setup: Setup, versions = [1, 1, 2]) {
-  const cluster = versionedCluster(setup, versions);
+async function start(setup: Setup, versions = [1, 1, 2], options = {}) {
+  const cluster = versionedCluster(setup, versions, options);
   await cluster.sim.run(20_000);
   const version = () => cluster.versionOf.get(cluster.worker());
   expect(version()).toBe(Math.max(...versions));
@@ -26,15 +32,15 @@ describe.each(SETUPS)('%s whose newest code cannot hold it', (setup) => {
       pause('n3', napMs);
       await sim.run(napMs + awakeMs);
     }
-    expect(idleSince(from).totalMs).toBeLessThan(25_000);
+    expect(idleSince(from).totalMs).toBeLessThan(MAX_IDLE_MS);
   });
 
   it('J9d: gives way if it blocks, and tries again less and less often', async () => {
     const { sim, bugs, starts, idleSince, from } = await start(setup);
     bugs.set('n3', 'blocks');
     await sim.run(10 * MINUTE);
-    expect(starts.filter((id) => id === 'n3')).toHaveLength(3);
-    expect(idleSince(from).totalMs).toBeLessThan(25_000);
+    expect(starts.filter((id) => id === 'n3').length).toBeLessThanOrEqual(MAX_LOST_TURNS);
+    expect(idleSince(from).totalMs).toBeLessThan(MAX_IDLE_MS);
   });
 
   it('J9d: gives way if it throws, and returns once it works', async () => {
@@ -75,6 +81,14 @@ describe.each(SETUPS)('%s whose newest code cannot hold it', (setup) => {
     await sim.run(1000);
     sim.restart('n3');
     await sim.runUntil(() => version() === 2, { withinMs: 4000 });
+  });
+
+  it('J9d: returns after a single hang without a wait', async () => {
+    const { sim, pause, version } = await start(setup);
+    pause('n3', 8000);
+    await sim.run(8000);
+    // A device is ineligible for 10 s after a stall (E8a).
+    await sim.runUntil(() => version() === 2, { withinMs: sim.isOfTabs ? 500 : 16_000 });
   });
 
   it('J9d: does not count a page that freezes, however often', async () => {
@@ -169,6 +183,46 @@ describe.each(RESOURCES)('%s whose newest code does not open', (setup) => {
     bugs.set('n3', 'refused');
     await sim.run(40_000);
     expect(version()).toBe(1);
+  });
+
+  it.each(['refused', 'stopped'] as const)(
+    'J9e, H10: returns promptly if old code is %s',
+    async (bug) => {
+      const { sim, bugs, pause, version, snapshots } = await start(setup, [1, 1, 1, 2]);
+      for (const id of ['n1', 'n2', 'n3']) bugs.set(id, bug);
+      const withinMs = sim.isOfTabs ? 500 : 16_000;
+      for (let hang = 0; hang < 2; hang += 1) {
+        pause('n4', 8000);
+        await sim.run(8000);
+        await sim.runUntil(() => version() === 2, { withinMs });
+        await sim.run(20_000);
+      }
+
+      bugs.set('n4', 'refused');
+      await sim.run(50_000);
+      bugs.delete('n4');
+      await sim.runUntil(() => version() === 2, { withinMs: 2 * MINUTE });
+      await sim.run(1000);
+      expect(snapshots.get('n1').status).toBe('ready');
+    },
+  );
+
+  it('H10: a stop by the newest code holds for every tab', async () => {
+    const { sim, bugs, starts, snapshots } = await start(setup);
+    const earlier = starts.length;
+    bugs.set('n3', 'stopped');
+    await sim.run(5 * MINUTE);
+    expect(starts.slice(earlier)).toEqual([]);
+    for (const { status } of snapshots.values()) expect(status).toBe('error');
+  });
+
+  it('J9e: does not return to it for being visible', async () => {
+    const options = { preferVisible: { afterMs: 2000 } };
+    const { sim, bugs, idleSince, from } = await start(setup, [1, 1, 2], options);
+    for (const id of ['n1', 'n2']) sim.hide(id);
+    bugs.set('n3', 'refused');
+    await sim.run(10 * MINUTE);
+    expect(idleSince(from).totalMs).toBeLessThan(3 * 36_000);
   });
 
   it('H3: does not bring old code back for a brief failure', async () => {

@@ -18,8 +18,8 @@ export const SETUPS = [
 ] as const;
 export type Setup = (typeof SETUPS)[number];
 
-/** What is wrong with a member's code. Only a resource can be `refused` or `stuck opening`. */
-export type Bug = 'throws' | 'blocks' | 'refused' | 'stuck opening';
+/** What is wrong with a member's code. Only a resource can have the last three. */
+export type Bug = 'throws' | 'blocks' | 'refused' | 'stopped' | 'stuck opening';
 
 const STEP_MS = 250;
 /** Longer than any tab is waited for (B7d). */
@@ -68,7 +68,7 @@ export function versionedCluster(
     starts.push(id);
     if (bugs.get(id) === 'throws') throw new Error('A bug');
     if (bugs.get(id) === 'stuck opening') await new Promise(() => undefined);
-    work(id, context).catch(context.fail);
+    work(id, context).catch((error) => context.fail(error, { retry: bugs.get(id) !== 'stopped' }));
   }
 
   function started(node: DoyenNode): void {
