@@ -269,6 +269,31 @@ describe('a fault that nobody listens to', () => {
     ]);
   });
 
+  test("Y21: does not hide an observer's error behind a different one", async () => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+    onTestFinished(() => warn.mockRestore());
+    const cluster = new ProviderCluster({ seed: 3, nodes: 2 });
+    undo.push(() => cluster.close());
+    await cluster.sim.runUntil(() => cluster.isSynced);
+    const [reader, writer] = ['n1', 'n2'].map((id) => {
+      const node = cluster.sim.node(id);
+      const provider = runAs(id, () => doyenProvider(new Y.Doc(), { node, room: 'r' }));
+      undo.push(() => provider.destroy());
+      return provider.doc;
+    });
+    for (const name of ['preview', 'outline']) {
+      reader.getText().observe(() => {
+        throw new Error(name);
+      });
+    }
+
+    for (const text of ['a', 'b']) {
+      runAs('n2', () => writer.getText().insert(0, text));
+      await cluster.sim.run(1000);
+    }
+    expect(warn.mock.calls.map((values) => values.at(-1).message)).toEqual(['preview', 'outline']);
+  });
+
   test('Y21: is not logged once there is a listener', async () => {
     expect(await logOf({ hasListener: true })).toEqual([]);
   });
