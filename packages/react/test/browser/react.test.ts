@@ -68,9 +68,9 @@ test('the node leaves on the last unmount, and a new one joins on the next mount
   await expect.poll(() => buttons(second)).toEqual(['leads: 0', 'leads: 0']);
   await first.locator('input').click();
   await expect.poll(() => buttons(first)).toEqual(['follows: 0', 'follows: 0']);
-  const locks = await first.evaluate(async () => (await navigator.locks.query()).held ?? []);
-  // One lock per page, plus the leader's and its successor's.
-  expect(locks).toHaveLength(4);
+  const locks = () => first.evaluate(async () => (await navigator.locks.query()).held ?? []);
+  // One lock per page, the leader's, its successor's, and the marker of a leader without a value.
+  await expect.poll(locks).toHaveLength(5);
   expect(errors).toEqual([]);
 });
 

@@ -97,7 +97,9 @@ describe.concurrent('the README in hidden tabs', { timeout: 180_000 }, () => {
     });
 
     const url = `ws://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const snippet = readme("shared('chat'").replace('wss://example.com', url);
+    const snippet = readme("shared('chat'")
+      .replace('wss://example.com', url)
+      .replace('declare const userId: string;', "const userId = 'ada';");
     const leader = await startHidden(snippet);
     const follower = await startHidden(snippet, { beside: leader });
     const untilShown = (text: string) =>
