@@ -62,6 +62,11 @@ async function runSchedule(setup: Setup, seed: number): Promise<void> {
   expect(totalMs, where).toBeLessThan(faultyCount * 3 * TURN_MS);
 }
 
+it('J9e: two broken versions do not pass the work back and forth', async () => {
+  await runSchedule('a resource', 2_665_780);
+  await runSchedule('a resource without Web Locks', 2_665_787);
+});
+
 describe.each(SETUPS)('%s with mixed versions', (setup) => {
   it('J9, J9d: never leaves a healthy member idle for long', { timeout: TIMEOUT_MS }, async () => {
     for (const seed of seeds(4)) await runSchedule(setup, seed);
