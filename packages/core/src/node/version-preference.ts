@@ -71,8 +71,9 @@ export class VersionPreference implements Feature {
 
   /** This node cannot hold the work, so older members may have it, if there are any. */
   giveWay(): void {
-    if (this.#engine.members.some((member) => this.compare(member) < 0))
+    if (this.#engine.members.some((member) => this.compare(member) < 0)) {
       this.#placement.onTurnFailed();
+    }
   }
 
   /** An outdated leader hands over without starting its old code. */

@@ -336,7 +336,7 @@ class Share implements MemoryShare {
 
 /** What open rooms may hold. The rest is for the application, and for parsing and running calls. */
 const MAX_HEAP_SHARE = 0.5;
-/** A little more, or the noise in a full server's readings would close rooms that it has admitted. */
+/** A little more, or noise in a full server's readings would close rooms that it has admitted. */
 const MAX_COLLECTED_HEAP_SHARE = 0.55;
 const MAX_PEAK_HEAP_SHARE = 0.75;
 /** How much one task weighs, unless a single room is larger. It takes a few milliseconds. */

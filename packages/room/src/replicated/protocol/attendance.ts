@@ -18,7 +18,7 @@ interface Visit {
  * Since when each user has been in a server's room (D29b). The steps from before that would show
  * the user what has been deleted since, and other users' inputs and results.
  *
- * A visit outlasts a reload or a short gap, which would otherwise cost a download of the whole room.
+ * A visit outlasts a reload or a short gap, which would otherwise cost a download of the room.
  */
 export class Attendance {
   readonly #env: Environment;

@@ -30,7 +30,7 @@ import type { FeedFactory, FeedOptions, SharedFeed } from './types.ts';
  *   socket.onclose = fail;
  *   signal.onabort = () => socket.close();
  *   await new Promise((resolve) => (socket.onopen = resolve));
- * }, { compare: (a, b) => Number(a) - Number(b) }); // if cursors are growing numbers, one per event
+ * }, { compare: (a, b) => Number(a) - Number(b) }); // if each event has a higher number
  *
  * // load() fetches a snapshot, and returns its cursor.
  * orders(user.id).listen(apply, { onGap: load });

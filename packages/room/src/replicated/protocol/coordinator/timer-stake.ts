@@ -35,8 +35,8 @@ export class TimerStake {
   #last: Pick<Snapshot, 'step' | 'voters' | 'stake'> | undefined;
 
   /**
-   * Returns the object for a ballot that starts at `head`. A host that loses its quorum starts a new
-   * ballot on the same history, and must not forget who was already away.
+   * Returns the object for a ballot that starts at `head`. A host that loses its quorum starts a
+   * new ballot on the same history, and must not forget who was already away.
    */
   forBallot(head: Snapshot): TimerStake {
     const last = this.#last;
