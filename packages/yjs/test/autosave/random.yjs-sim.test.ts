@@ -1,3 +1,4 @@
+import { SYSTEM_CLOCK } from '@doyen/core/internal';
 import { expect, test, vi } from 'vitest';
 import * as Y from 'yjs';
 import { seeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
@@ -6,6 +7,7 @@ import { type Condition, type Editor, Office } from './office.ts';
 const ROOMS = ['one', 'two'];
 const AFTER_DESTROY = '!';
 const CONDITIONS: Condition[] = ['ok', 'ok', 'ok', 'offline', 'hang', 'lose-reply', 503];
+const PAUSED_IN_A_REQUEST = [15_994_557, 15_994_761];
 
 /** One opening of a document. Each edit is a character that no other edit uses. */
 interface Visit {
@@ -138,11 +140,13 @@ function pick<Item>(items: readonly Item[]): Item {
   return items[Math.floor(Math.random() * items.length)] as Item;
 }
 
-test.each(seeds(24))(
+test.each([...seeds(24), ...PAUSED_IN_A_REQUEST])(
   'Y50, Y57: saved is true, and edits survive faults (seed %d)',
   async (seed) => {
     const office = await Office.start({ seed, nodes: 2 + (seed % 3) });
     vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+    // After a pause, a request's deadline continues in a new task, which must run in virtual time.
+    vi.spyOn(SYSTEM_CLOCK, 'nextTask').mockImplementation((task) => void setTimeout(task));
     const story = new Story(office);
 
     for (let count = 0; count < 400; count += 1) await story.step();
