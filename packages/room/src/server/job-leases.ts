@@ -18,11 +18,11 @@ export class JobLeases {
   readonly #leases = new Map<string, Lease>();
 
   /** Whether the page may run its job. That takes or renews the lease. */
-  grant(inquiry: Inquiry, member: Pick<Member, 'pass' | 'jobHolderBeside'> | null): boolean {
+  grant(inquiry: Inquiry, member: Pick<Member, 'pass' | 'jobHolderFor'> | null): boolean {
     const { pass, instance, isRunning } = inquiry;
     this.#expire();
     const lease = this.#leases.get(pass);
-    const holder = member?.pass === pass ? member.jobHolderBeside(instance) : undefined;
+    const holder = member?.pass === pass ? member.jobHolderFor(inquiry) : undefined;
 
     const isGranted = holder ? holder === instance : !lease || canTake(inquiry, lease);
     if (!isGranted) {

@@ -144,9 +144,10 @@ export function loginOutageTests(start: StartSite): void {
     await expectOneJob(context, tabs);
   });
 
+  // Whether a slow leader keeps its job beside other pages depends on when each is in the room.
+  // Those stories need a controlled clock, and are in slow-renewal.io.test.ts.
   for (const [who, ids, delayMs] of [
     ['a sole page', ['ann'], 7000],
-    ['every page', ['ann', 'bob', 'cy'], 2300],
     ['another page', ['ann', 'bob'], 2300],
   ] as const) {
     test(`D53a: a slow renewal by ${who} does not restart the job`, async (context) => {
