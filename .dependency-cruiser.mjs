@@ -158,7 +158,12 @@ const rules = [
     to: { path: '^packages/(room|react/src/room)/' },
   },
 
-  ...folders('yjs', '^packages/yjs/src/', [], { autosave: ['provider'], provider: [], socket: [] }),
+  ...folders('yjs', '^packages/yjs/src/', [], {
+    autosave: ['provider'],
+    documents: ['autosave', 'provider'],
+    provider: [],
+    socket: [],
+  }),
 ];
 
 export default {

@@ -1,5 +1,6 @@
 import { concat } from '@doyen/core/internal';
 import * as Y from 'yjs';
+import { readUpdate } from '../provider/update.ts';
 
 /**
  * A set of edits, without their content: where each client's insertions end, and which ranges are
@@ -15,6 +16,12 @@ type Range = { readonly clock: number; readonly len: number };
 export function editsOf({ beforeState, afterState, deleteSet }: Y.Transaction): Edits {
   const ends = [...afterState].filter(([client, clock]) => clock !== beforeState.get(client));
   return Y.createSnapshot(deleteSet, new Map(ends));
+}
+
+/** What an update inserts and deletes. @throws Error if it is malformed. */
+export function editsIn(update: Uint8Array): Edits {
+  const { ends, deleted } = readUpdate(update);
+  return Y.createSnapshot({ clients: deleted } as Edits['ds'], ends as Edits['sv']);
 }
 
 export function isEmpty({ sv, ds }: Edits): boolean {

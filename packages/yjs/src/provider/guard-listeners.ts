@@ -36,7 +36,7 @@ export function collectErrors(act: () => void): unknown[] {
   const outer = report;
   const errors: unknown[] = [];
   report = (error) => void errors.push(error);
-  attempt(act, []);
+  callGuarded(act);
   report = outer;
   return errors;
 }
@@ -77,7 +77,7 @@ function emitFromDocument(this: Y.Doc, name: string, values: unknown[]): void {
 
 function emitToEach(this: Y.Doc | Awareness, name: string, values: unknown[]): void {
   // As in lib0, a listener that is added meanwhile does not get this event.
-  for (const listener of [...(this._observers.get(name) ?? [])]) attempt(listener, values);
+  for (const listener of [...(this._observers.get(name) ?? [])]) callGuarded(listener, values);
 }
 
 /** Guards the observers that a change to this type is about to call. */
@@ -95,7 +95,7 @@ function guardObservers(changed: SharedType): void {
  */
 function guardedList(observers: Listener[]): Listener[] {
   const guard = (observer: Listener): Listener => {
-    return (...values) => attempt(observer, values);
+    return (...values) => callGuarded(observer, values);
   };
   const list = observers.map(guard);
 
@@ -109,13 +109,16 @@ function guardedList(observers: Listener[]): Listener[] {
   });
 }
 
-function attempt(listener: Listener, values: unknown[]): void {
+/** Calls the application's code, and reports what it throws. */
+export function callGuarded(listener: Listener, values: unknown[] = []): void {
   try {
     listener(...(values as never[]));
   } catch (error) {
     report(error);
   }
 }
+
+export const reportThrown = (error: unknown): void => report(error);
 
 /** Replaced only while `collectErrors()` runs. */
 let report = (error: unknown): void => {

@@ -1,0 +1,152 @@
+// Everything that differs between the providers of Hocuspocus and y-websocket.
+import { formatValue, hasMethods } from '@doyen/core/internal';
+import * as decoding from 'lib0/decoding';
+import * as encoding from 'lib0/encoding';
+import { callGuarded } from '../../provider/guard-listeners.ts';
+import type { ServerProvider } from '../types.ts';
+
+export interface Adapter {
+  readonly provider: ServerProvider;
+  isOpen(): boolean;
+  /** Whether the server has said that it will reject edits. */
+  isReadOnly(): boolean;
+  /** Makes the server show what it has. */
+  requestSync(stateVector: Uint8Array): void;
+  destroy(): void;
+}
+
+export interface AdapterListener {
+  /** Gets a sync message from the server, starting at its step. May throw if that is malformed. */
+  onSync(decoder: decoding.Decoder): void;
+  /** The socket has closed, and the provider will reconnect. */
+  onClose(code: number | undefined): void;
+  onFailure(failure: 'refused' | 'closed'): void;
+}
+
+interface HocuspocusProvider extends ServerProvider {
+  readonly authorizedScope?: string;
+  readonly configuration: {
+    readonly websocketProvider: { readonly status: string; readonly webSocket: WebSocket | null };
+  };
+  send: () => void;
+  on(event: 'message', listener: (data: { event: MessageEvent }) => void): void;
+  on(event: 'close', listener: (data: { event?: CloseEvent }) => void): void;
+  on(event: 'authenticationFailed', listener: () => void): void;
+  attach(): void;
+  forceSync(): void;
+}
+
+interface WebsocketProvider extends ServerProvider {
+  readonly ws: WebSocket | null;
+  readonly disableBc: boolean;
+  on(event: 'status', listener: (data: { status: string }) => void): void;
+  on(event: 'connection-close', listener: (event: CloseEvent | null) => void): void;
+  connect(): void;
+}
+
+/** @throws TypeError if the provider is not supported. */
+export function adapt(provider: ServerProvider, listener: AdapterListener): Adapter {
+  const isHocuspocus = hasMethods(provider, 'attach', 'forceSync');
+  const isWebsocket = hasMethods(provider, 'connectBc') && 'ws' in provider;
+  if (isHocuspocus) return adaptHocuspocus(provider as HocuspocusProvider, listener);
+  if (isWebsocket && (provider as WebsocketProvider).disableBc) {
+    return adaptWebsocket(provider as WebsocketProvider, listener);
+  }
+
+  if (hasMethods(provider, 'destroy')) provider.destroy();
+  const kind = Object(provider) === provider ? provider.constructor?.name : formatValue(provider);
+  throw new TypeError(
+    isWebsocket
+      ? "sharedDocuments(): pass disableBc: true to the WebsocketProvider. Its channel between tabs would give one user's documents to another."
+      : `sharedDocuments(): the factory's function must return a HocuspocusProvider (version 3 or 4) or y-websocket's WebsocketProvider, got ${kind}.`,
+  );
+}
+
+function adaptHocuspocus(provider: HocuspocusProvider, listener: AdapterListener): Adapter {
+  const socket = provider.configuration.websocketProvider;
+  const isOpen = (): boolean => socket.webSocket?.readyState === OPEN;
+  let hasServerLeft = false;
+  const fail = (failure: 'refused' | 'closed'): void => {
+    hasServerLeft = true;
+    listener.onFailure(failure);
+  };
+
+  provider.on('message', ({ event }) => read(event, listener, { isAddressed: true }));
+  provider.on('authenticationFailed', () => fail('refused'));
+  provider.on('close', ({ event }) => {
+    // If the socket is still connected, the server has closed only this document.
+    if (socket.status === 'connected' && event?.code === NORMAL_CLOSURE) fail('closed');
+    else listener.onClose(event?.code);
+  });
+  hideOwnCursor(provider);
+  provider.attach();
+
+  return {
+    provider,
+    isOpen,
+    isReadOnly: () => provider.authorizedScope === 'readonly',
+    // The server answers with its own state vector.
+    requestSync: () => provider.forceSync(),
+    destroy() {
+      // A goodbye that has no connection to end is queued, by the server or by the socket. It would
+      // then end the next attempt, and the document would never recover.
+      if (hasServerLeft || !isOpen()) provider.send = () => undefined;
+      callGuarded(() => provider.destroy());
+    },
+  };
+}
+
+function adaptWebsocket(provider: WebsocketProvider, listener: AdapterListener): Adapter {
+  provider.on('status', ({ status }) => {
+    const socket = provider.ws;
+    if (status !== 'connected') return;
+    socket?.addEventListener('message', (event) => {
+      if (socket === provider.ws) read(event, listener, { isAddressed: false });
+    });
+  });
+  provider.on('connection-close', (event) => listener.onClose(event?.code));
+  hideOwnCursor(provider);
+  provider.connect();
+
+  return {
+    provider,
+    isOpen: () => provider.ws?.readyState === OPEN,
+    isReadOnly: () => false,
+    requestSync(stateVector) {
+      const request = encoding.encode((encoder) => {
+        encoding.writeVarUint(encoder, SYNC);
+        encoding.writeVarUint(encoder, STEP_1);
+        encoding.writeVarUint8Array(encoder, stateVector);
+      });
+      provider.ws?.send(request);
+    },
+    destroy() {
+      callGuarded(() => provider.destroy());
+      // The provider leaves this running, with its timer.
+      provider.awareness?.destroy();
+    },
+  };
+}
+
+/** Nobody looks at the leader's copy, so it must not appear as a person. */
+function hideOwnCursor({ awareness }: ServerProvider): void {
+  awareness?.setLocalState(null);
+}
+
+function read(event: MessageEvent, listener: AdapterListener, frame: { isAddressed: boolean }) {
+  try {
+    const decoder = decoding.createDecoder(new Uint8Array(event.data));
+    if (frame.isAddressed) decoding.readVarString(decoder);
+    if (decoding.readVarUint(decoder) === SYNC) listener.onSync(decoder);
+  } catch {
+    // The provider reads the same frame, and reports it if it is malformed.
+  }
+}
+
+// The messages of y-protocols.
+const SYNC = 0;
+export const STEP_1 = 0;
+export const STEP_2 = 1;
+
+const OPEN = 1;
+const NORMAL_CLOSURE = 1000;

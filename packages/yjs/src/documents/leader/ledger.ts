@@ -1,0 +1,265 @@
+import { covers, type Edits, editsIn } from '../../autosave/edits.ts';
+import { mergeUpdates } from '../../provider/update.ts';
+import { damaged, failedTo } from '../storage-errors.ts';
+import { type DocumentStore, newRowKey, type Row, type RowKey, type Version } from '../store.ts';
+
+interface LedgerOptions {
+  readonly name: string;
+  readonly generation: number;
+  readonly store: DocumentStore;
+  readonly hasStoredEdits: boolean;
+  /** Applies a row to the document. Throws if it is damaged. */
+  apply(update: Uint8Array, isEdit: boolean): void;
+  encodeState(): Uint8Array;
+  onChange(): void;
+}
+
+/**
+ * - `stored`: the leader has read the row, or is writing it.
+ * - `reported`: a tab is writing it, which may fail.
+ * - `cleared`: it was cleared with the site's data, and stays off the disk.
+ */
+type Source = 'stored' | 'reported' | 'cleared';
+
+interface Edit extends Row {
+  readonly content: Edits;
+  readonly source: Source;
+}
+
+/** One transaction. An edit's row is deleted only together with storing its content elsewhere. */
+interface Changes {
+  /** Updates that the server has. */
+  readonly copies: Uint8Array[];
+  /** Edits that replace several others. */
+  readonly merged: Row[];
+  readonly obsolete: RowKey[];
+  /** Damaged edits, which move to the copies. They can never be uploaded, but are kept. */
+  readonly damaged: Row[];
+}
+
+/** Knows which edits of one document the server has yet to confirm, and keeps the disk in step. */
+export class Ledger {
+  generation: number;
+  /** The version that the document has in memory, and the one that it has on the disk. */
+  version: Version | undefined;
+  storedVersion: Version | undefined;
+  isDamaged = false;
+  readonly #options: LedgerOptions;
+  /** The unconfirmed edits, by their rows' ids. */
+  readonly #edits = new Map<string, Edit>();
+  /** The rows of copies that the document includes, by id. */
+  readonly #copies = new Map<string, RowKey>();
+  #changes = noChanges();
+  #writing: Changes | undefined;
+  /** Whether the disk has edits that could not be read yet. */
+  #hasUnreadEdits: boolean;
+  #loading = Promise.resolve();
+  #readError: string | undefined;
+  #writeError: string | undefined;
+  #isClosed = false;
+
+  constructor(options: LedgerOptions) {
+    this.#options = options;
+    this.generation = options.generation;
+    this.#hasUnreadEdits = options.hasStoredEdits;
+  }
+
+  /** Applies the rows that are new. It never rejects. */
+  load({ isFirst } = { isFirst: true }): Promise<void> {
+    this.#loading = this.#read(isFirst).then(this.#options.onChange);
+    return this.#loading;
+  }
+
+  /** Loads again if the disk has an edit that no tab has reported. */
+  async expect(keys: readonly RowKey[]): Promise<void> {
+    await this.#loading;
+    const known = this.#obsoleteIds;
+    if (keys.every(([, , id]) => this.#edits.has(id) || known.has(id))) return;
+    await this.load({ isFirst: false });
+    this.#hasUnreadEdits ||= this.#readError !== undefined;
+  }
+
+  /** @throws Error if the update is malformed. */
+  addEdit({ key, update }: Row, source: Source): void {
+    this.#edits.set(key[2], { key, update, content: editsIn(update), source });
+    if (this.#edits.size > MAX_ROWS) this.#mergeEdits();
+  }
+
+  addCopy(update: Uint8Array): void {
+    this.#changes.copies.push(update);
+    this.#options.onChange();
+  }
+
+  setVersion(version: Version): void {
+    this.version = version;
+  }
+
+  confirm(receipt: Edits): void {
+    for (const [id, { key, update, content }] of this.#edits) {
+      if (!covers(receipt, content)) continue;
+      this.#edits.delete(id);
+      this.#changes.copies.push(update);
+      this.#changes.obsolete.push(key);
+    }
+  }
+
+  /** Stores the edits that the leader has only been told about. */
+  secureEdits(): void {
+    if ([...this.#edits.values()].some(({ source }) => source === 'reported')) this.#mergeEdits();
+  }
+
+  /** After a failure, only a retry writes, or a full disk would be tried on every keystroke. */
+  save({ isRetry = false } = {}): void {
+    if (isRetry && this.#readError) void this.load({ isFirst: false });
+    if (!this.#writing && (isRetry || !this.#writeError)) void this.#write();
+  }
+
+  discard(): void {
+    this.#isClosed = true;
+  }
+
+  close(): void {
+    this.secureEdits();
+    if (!this.#writeError) void this.#write();
+    this.#isClosed = true;
+  }
+
+  get hasEdits(): boolean {
+    return this.#edits.size > 0;
+  }
+
+  get unconfirmed(): Edits[] {
+    return [...this.#edits.values()].map(({ content }) => content);
+  }
+
+  /**
+   * Whether the document belongs in `notUploaded`. A confirmed edit counts until the disk says so,
+   * or a reload would list it again.
+   */
+  get isPending(): boolean {
+    const isRecording = !this.#writeError && this.#obsoleteIds.size > 0;
+    return this.hasEdits || this.#hasUnreadEdits || isRecording;
+  }
+
+  /** Whether nothing would be lost with this object, except copies that do not fit on the disk. */
+  get canRelease(): boolean {
+    const hasCleared = [...this.#edits.values()].some(({ source }) => source === 'cleared');
+    return !this.#writing && this.#changes.obsolete.length === 0 && !hasCleared;
+  }
+
+  get hasFailed(): boolean {
+    return (this.#writeError ?? this.#readError) !== undefined;
+  }
+
+  get error(): string | undefined {
+    const damage = this.isDamaged ? damaged(this.#options.name) : undefined;
+    return this.#writeError ?? this.#readError ?? damage;
+  }
+
+  get #obsoleteIds(): Set<string> {
+    const keys = [...this.#changes.obsolete, ...(this.#writing?.obsolete ?? [])];
+    return new Set(keys.map(([, , id]) => id));
+  }
+
+  async #read(isFirst: boolean): Promise<void> {
+    const { store, name } = this.#options;
+    try {
+      const { generation, copies, edits } = await store.read(name);
+      if (isFirst) this.generation = Math.max(this.generation, generation);
+      // Rows of a later generation belong to the session that will replace this one.
+      if (this.#isClosed || generation > this.generation) return;
+
+      const obsolete = this.#obsoleteIds;
+      for (const row of copies) if (!this.#copies.has(row.key[2])) this.#readCopy(row);
+      for (const row of edits) {
+        if (!this.#edits.has(row.key[2]) && !obsolete.has(row.key[2])) this.#readEdit(row);
+      }
+      this.#hasUnreadEdits = false;
+      this.#readError = undefined;
+    } catch (error) {
+      this.#readError = failedTo('read', error);
+    }
+  }
+
+  #readCopy({ key, update }: Row): void {
+    try {
+      this.#options.apply(update, false);
+      this.#copies.set(key[2], key);
+    } catch {
+      this.isDamaged = true;
+    }
+  }
+
+  #readEdit(row: Row): void {
+    try {
+      this.#options.apply(row.update, true);
+      this.addEdit(row, 'stored');
+    } catch {
+      this.isDamaged = true;
+      this.#changes.damaged.push(row);
+      this.#changes.obsolete.push(row.key);
+    }
+  }
+
+  #mergeEdits(): void {
+    const edits = [...this.#edits.values()];
+    const update = mergeUpdates(edits.map(({ update }) => update));
+    const row = { key: newRowKey(this.#options.name, this.generation), update };
+
+    this.#edits.clear();
+    this.addEdit(row, 'stored');
+    // It includes any earlier merger that is still unconfirmed.
+    this.#changes.merged.splice(0, Infinity, row);
+    this.#changes.obsolete.push(...edits.map(({ key }) => key));
+  }
+
+  async #write(): Promise<void> {
+    const { store, name, encodeState, onChange } = this.#options;
+    const { version, generation } = this;
+    const changes = this.#changes;
+    const { copies, merged, obsolete, damaged } = changes;
+    const hasChanges = copies.length + obsolete.length > 0 || version !== this.storedVersion;
+    if (this.#isClosed || !hasChanges) return;
+    this.#changes = noChanges();
+    this.#writing = changes;
+
+    const replaced = this.#copies.size >= MAX_ROWS ? [...this.#copies.values()] : [];
+    const update = replaced.length > 0 ? encodeState() : copies.length > 0 && mergeUpdates(copies);
+    const key = newRowKey(name, generation);
+    try {
+      await store.write((tables) => {
+        if (update) tables.copies.put(update, key);
+        for (const row of damaged) tables.copies.put(row.update, row.key);
+        for (const row of merged) tables.edits.put(row.update, row.key);
+        for (const each of replaced) tables.copies.delete(each);
+        for (const each of obsolete) tables.edits.delete(each);
+        if (version !== this.storedVersion) tables.versions.put(version, [name, generation]);
+      });
+
+      for (const [, , id] of replaced) this.#copies.delete(id);
+      if (update) this.#copies.set(key[2], key);
+      this.storedVersion = version;
+      this.#writeError = undefined;
+    } catch (error) {
+      this.#changes = combine(changes, this.#changes);
+      this.#writeError = failedTo('store', error);
+    }
+
+    this.#writing = undefined;
+    onChange();
+  }
+}
+
+const noChanges = (): Changes => ({ copies: [], merged: [], obsolete: [], damaged: [] });
+
+function combine(earlier: Changes, later: Changes): Changes {
+  return {
+    copies: [...earlier.copies, ...later.copies],
+    merged: later.merged.length > 0 ? later.merged : earlier.merged,
+    obsolete: [...earlier.obsolete, ...later.obsolete],
+    damaged: [...earlier.damaged, ...later.damaged],
+  };
+}
+
+/** Beyond this many rows of edits or of copies, they are merged into one. */
+const MAX_ROWS = 200;

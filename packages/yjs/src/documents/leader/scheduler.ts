@@ -1,0 +1,260 @@
+import { MAX_CONNECTED_DOCUMENTS, MAX_TURNS, SWEEP_MS } from '../limits.ts';
+import type { Progress } from '../protocol.ts';
+import { failedTo } from '../storage-errors.ts';
+import { ANY_GENERATION, type DocumentStore } from '../store.ts';
+import { Backlog } from './backlog.ts';
+import type { Providers } from './providers.ts';
+import { Session, type SessionHost } from './session.ts';
+
+interface SchedulerOptions {
+  readonly store: DocumentStore;
+  readonly providers: Providers;
+  after(ms: number, act: () => void): void;
+  onChange(): void;
+}
+
+/**
+ * Decides which documents the leader holds in memory, and which are connected. An open document
+ * has a seat, and stays connected. Any other one connects only for a turn, when it has work to do.
+ */
+export class Scheduler {
+  readonly #options: SchedulerOptions;
+  readonly #sessions = new Map<string, Session>();
+  readonly #backlog: Backlog;
+  readonly #host: SessionHost;
+  /** When each turn gives way to a waiting document, unless the server has answered by then. */
+  readonly #turns = new Map<string, number>();
+  #seated = new Set<string>();
+  /** The storage errors, by document. */
+  readonly #errors = new Map<string, string>();
+  #surveyError: string | undefined;
+  #surveying = Promise.resolve();
+  #isReviewDue = false;
+  #isClosed = false;
+
+  constructor(options: SchedulerOptions) {
+    const { store, providers, after } = options;
+    const onChange = (): void => this.#changed();
+    this.#options = options;
+    this.#backlog = new Backlog((ms) => after(ms, onChange));
+    this.#host = { store, providers, backlog: this.#backlog, after, onChange };
+  }
+
+  /** Calls `use` with the document's loaded session, or with nothing if `generation` was removed. */
+  async withSession(name: string, generation: number, use: (session?: Session) => void) {
+    const known = generation === ANY_GENERATION ? 0 : generation;
+    while (!this.#isClosed) {
+      const session = this.#sessionOf(name, known);
+      if (!session.isLoaded) {
+        // A session that has just loaded looks unused, and must not be released in between.
+        await session.holdUntilLoaded();
+      } else if (session.generation < known) {
+        this.#discard(name, known);
+      } else {
+        use(generation < session.generation ? undefined : session);
+        this.#changed();
+        return;
+      }
+    }
+  }
+
+  async remove(name: string, generation: number): Promise<void> {
+    // Either of these may have read the disk before the removal, and would undo this.
+    await this.#surveying;
+    await this.#sessions.get(name)?.holdUntilLoaded();
+    this.#discard(name, generation);
+  }
+
+  /** Looks on the disk for work. It never rejects. */
+  survey(): Promise<void> {
+    this.#surveying = this.#surveying.then(async () => {
+      try {
+        await this.#survey();
+        this.#surveyError = undefined;
+      } catch (error) {
+        this.#surveyError = failedTo('read', error);
+      }
+      this.#changed();
+    });
+    return this.#surveying;
+  }
+
+  /** Retries failed writes, closes an unused socket, and finds the edits of tabs that are gone. */
+  sweep(): Promise<void> {
+    for (const { ledger } of this.#sessions.values()) ledger.save({ isRetry: true });
+    if (!this.#hasConnections) this.#options.providers.stop();
+    return this.survey();
+  }
+
+  save(): void {
+    for (const { ledger } of this.#sessions.values()) ledger.save();
+  }
+
+  /** Shortens the backoff of one document, or of all. */
+  hurry(name?: string): void {
+    this.#backlog.hurry(name);
+  }
+
+  reconnect({ force }: { readonly force: boolean }): void {
+    const sessions = [...this.#sessions.values()];
+    if (force || !sessions.some(({ isLive }) => isLive)) {
+      for (const session of sessions) session.disconnect();
+      this.#options.providers.stop();
+    }
+    this.#backlog.forgive();
+    this.#changed();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const session of this.#sessions.values()) session.close();
+    this.#sessions.clear();
+    this.#options.providers.stop();
+  }
+
+  find(name: string): Session | undefined {
+    return this.#sessions.get(name);
+  }
+
+  progress(): Progress {
+    this.#review();
+    const backlog = this.#backlog;
+    const [documentError] = this.#errors.values();
+    return {
+      notUploaded: [...backlog.uploads].sort(),
+      notDownloaded: [...backlog.downloads.keys()],
+      refused: backlog.refused.filter((name) => backlog.has(name) || this.#sessions.has(name)),
+      connected: [...this.#seated].filter((name) => this.#sessions.get(name)?.isSynced),
+      storageError: documentError ?? this.#surveyError,
+    };
+  }
+
+  async #survey(): Promise<void> {
+    const { edits, outdated, generations } = await this.#options.store.survey();
+    for (const { name, isLoaded, generation } of this.#sessions.values()) {
+      const latest = generations.get(name) ?? 0;
+      if (isLoaded && generation < latest) this.#discard(name, latest);
+    }
+
+    this.#backlog.setDownloads(outdated);
+    const reloads: Promise<void>[] = [];
+    for (const [name, keys] of edits) {
+      const session = this.#sessions.get(name);
+      if (session) reloads.push(session.ledger.expect(keys));
+      else this.#backlog.uploads.add(name);
+    }
+    await Promise.all(reloads);
+  }
+
+  #sessionOf(name: string, generation = 0): Session {
+    const session = this.#sessions.get(name) ?? new Session(name, generation, this.#host);
+    this.#sessions.set(name, session);
+    return session;
+  }
+
+  /** Drops whatever is left of the document's generations before this one. */
+  #discard(name: string, generation: number): void {
+    const session = this.#sessions.get(name);
+    if (session && session.generation >= generation) return;
+
+    session?.discard();
+    if (session) this.#options.store.deleteVoidRows(name, generation);
+    for (const each of [this.#sessions, this.#turns, this.#errors, this.#backlog]) {
+      each.delete(name);
+    }
+    this.#changed();
+  }
+
+  /** Providers emit in the middle of their own changes, so the review waits for them to finish. */
+  #changed(): void {
+    if (this.#isReviewDue) return;
+    this.#isReviewDue = true;
+    queueMicrotask(() => {
+      this.#isReviewDue = false;
+      this.#review();
+      this.#options.onChange();
+    });
+  }
+
+  #review(): void {
+    if (this.#isClosed) return;
+    const loaded = [...this.#sessions.values()].filter(({ isLoaded }) => isLoaded);
+    const open = loaded.filter(({ isOpen }) => isOpen).slice(0, MAX_CONNECTED_DOCUMENTS);
+    this.#seated = new Set(open.map(({ name }) => name));
+
+    let wasRefused = false;
+    for (const session of loaded) {
+      wasRefused = session.review() === 'refused' || wasRefused;
+      this.#reviewTurn(session);
+    }
+    // A socket keeps the cookie that it was opened with, so the next attempt needs a new one.
+    if (wasRefused && !this.#hasConnections) this.#options.providers.stop();
+
+    this.#startTurns();
+    for (const session of loaded) this.#place(session);
+  }
+
+  #reviewTurn({ name, hasWork, isLive }: Session): void {
+    if (this.#seated.has(name) || !hasWork || this.#backlog.isResting(name)) {
+      if (this.#turns.delete(name) && !hasWork) this.#backlog.onTurnFinished(name);
+    } else if (isLive) {
+      // This includes a document that has just been closed, whose last edits are on their way.
+      this.#turns.set(name, this.#turns.get(name) ?? 0);
+    }
+  }
+
+  #startTurns(): void {
+    for (const name of this.#backlog.due()) {
+      const session = this.#sessions.get(name);
+      const isServed = this.#turns.has(name) || this.#seated.has(name);
+      if (isServed || (session && !session.hasWork)) continue;
+      if (this.#turns.size >= MAX_TURNS && !this.#makeWayFor(name)) return;
+
+      // A server that is slow to load a document gets longer each time, or it might never finish.
+      this.#turns.set(name, performance.now() + SWEEP_MS * 2 ** this.#backlog.stallsOf(name));
+      this.#sessionOf(name);
+    }
+  }
+
+  /** Ends a turn that the server has not answered, if it is overdue or less urgent. */
+  #makeWayFor(waiting: string): boolean {
+    const { uploads } = this.#backlog;
+    for (const [name, dueAt] of this.#turns) {
+      const isOverdue = performance.now() > dueAt;
+      const isLessUrgent = uploads.has(waiting) && !uploads.has(name);
+      if (this.#sessions.get(name)?.isLive || !(isOverdue || isLessUrgent)) continue;
+
+      if (isOverdue) this.#backlog.onStalled(name);
+      return this.#turns.delete(name);
+    }
+    return false;
+  }
+
+  #place(session: Session): void {
+    const { name, ledger } = session;
+    if (session.storageError) this.#errors.set(name, session.storageError);
+    else this.#errors.delete(name);
+
+    if (this.#seated.has(name) || this.#turns.has(name)) {
+      if (!this.#backlog.isResting(name)) session.connect();
+      return;
+    }
+
+    session.disconnect();
+    if (session.isOpen || session.isHeld) return;
+    ledger.secureEdits();
+    ledger.save();
+    if (!ledger.canRelease) return;
+
+    // Without a backoff, a document that cannot be read or stored would get its next turn at once.
+    if (ledger.hasFailed && this.#backlog.has(name)) this.#backlog.onFailure(name, 'error');
+    else if (!ledger.isDamaged && !this.#backlog.has(name)) this.#errors.delete(name);
+    this.#sessions.delete(name);
+    session.close();
+    this.#changed();
+  }
+
+  get #hasConnections(): boolean {
+    return [...this.#sessions.values()].some(({ hasProvider }) => hasProvider);
+  }
+}

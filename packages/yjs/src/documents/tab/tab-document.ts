@@ -1,0 +1,259 @@
+import {
+  Awareness,
+  applyAwarenessUpdate,
+  encodeAwarenessUpdate,
+  removeAwarenessStates,
+} from 'y-protocols/awareness';
+import * as Y from 'yjs';
+import { covers, updateBeyond } from '../../autosave/edits.ts';
+import { guardListeners } from '../../provider/guard-listeners.ts';
+import { mergeUpdates } from '../../provider/update.ts';
+import type { Client, DocumentNotice } from '../protocol.ts';
+import { damaged, failedTo } from '../storage-errors.ts';
+import { ANY_GENERATION, type DocumentStore, newRowKey } from '../store.ts';
+import type { OpenDocument } from '../types.ts';
+import { EditWriter } from './edit-writer.ts';
+import type { LeaderLink } from './leader-link.ts';
+
+export interface DocumentOwner {
+  readonly store: DocumentStore;
+  readonly link: LeaderLink;
+  /** Whether the last report has this document in `notUploaded`. */
+  isReported(name: string): boolean;
+  onChange(): void;
+}
+
+/**
+ * One `open()`. It stores each edit itself, and sends it to the leader at the same time, because a
+ * tab that closes may complete only one of the two.
+ */
+export class TabDocument {
+  readonly name: string;
+  readonly client: Client;
+  readonly handle: OpenDocument;
+  /** Whether the current leader has answered `open`. */
+  isAttached = false;
+  isClosed = false;
+  readonly #doc = new Y.Doc();
+  readonly #awareness = new Awareness(this.#doc);
+  readonly #owner: DocumentOwner;
+  readonly #writer: EditWriter;
+  #generation = ANY_GENERATION;
+  #readError: string | undefined;
+  /** Requests that wait for the generation. Unset once the document has loaded. */
+  #waiting: (() => void)[] | undefined = [];
+  /** This task's edits, which become one row. */
+  readonly #batch: Uint8Array[] = [];
+  /** The number of the last edit's request, which is `Infinity` while that waits. */
+  #lastEdit = 0;
+  /** What must happen before the leader's list is known to account for this document's content. */
+  #awaited: 'opened' | 'report' | undefined;
+  /** Set from a clearing of site data until the next edit. */
+  #isCleared = false;
+  #isEnded = false;
+
+  constructor(name: string, owner: DocumentOwner) {
+    const [doc, awareness] = [this.#doc, this.#awareness];
+    this.name = name;
+    this.client = doc.clientID;
+    this.#owner = owner;
+    this.#writer = new EditWriter({
+      store: owner.store,
+      newKey: () => newRowKey(name, this.#generation),
+      onChange: () => this.#onWritten(),
+    });
+
+    guardListeners(doc, awareness);
+    doc.on('update', (update, origin) => origin !== this && this.#onEdit(update));
+    doc.on('destroy', () => this.#onDestroy());
+    awareness.on('update', (_changes: unknown, origin: unknown) => {
+      if (origin !== this && origin !== 'timeout') this.#sendCursor();
+    });
+
+    this.handle = { doc, awareness, whenLoaded: this.#load() };
+  }
+
+  /** Starts over with a leader that may know nothing of this document. */
+  attach(): void {
+    const mayHaveEdits = this.isAhead || this.#owner.isReported(this.name);
+    this.isAttached = false;
+    if (this.#waiting) return;
+
+    if (this.isClosed) {
+      // Its edits may build on another tab's, which the last leader has taken along.
+      this.#share(Y.encodeStateAsUpdate(this.#doc));
+      return;
+    }
+
+    if (mayHaveEdits) this.#awaited = 'opened';
+    this.#removeCursors([...this.#awareness.meta.keys()]);
+    this.#sendOpen();
+  }
+
+  onNotice(notice: DocumentNotice): void {
+    const awareness = this.#awareness;
+    if (notice.type === 'removed') this.end();
+    else if (this.isClosed) return;
+    else if (notice.type === 'opened') this.#onOpened(notice);
+    else if (notice.type === 'update') this.#apply(notice);
+    else if (notice.type === 'cursors') applyAwarenessUpdate(awareness, notice.update, this);
+    else if (notice.type === 'cursors-left') this.#removeCursors(notice.clients);
+    else if (notice.type === 'announce') awareness.setLocalState(awareness.getLocalState());
+  }
+
+  onReport(): void {
+    if (this.#awaited === 'report') this.#awaited = undefined;
+    this.#discardIfUploaded();
+  }
+
+  /** Writing the document back now could leave it on a computer that its user has logged out of. */
+  onCleared(): void {
+    this.#isCleared = true;
+    this.#generation = ANY_GENERATION;
+    this.#writer.discard();
+  }
+
+  /** Closes the document, and stores nothing more. */
+  end(): void {
+    this.#isEnded = true;
+    this.#writer.discard();
+    if (!this.isClosed) this.#doc.destroy();
+    this.#owner.onChange();
+  }
+
+  /** Whether it may have an edit that the last report does not account for. */
+  get isAhead(): boolean {
+    const isSending = this.#batch.length > 0 || this.#lastEdit > this.#owner.link.handled;
+    return isSending || this.#awaited !== undefined;
+  }
+
+  /** A closed document is kept until the leader lists its edits, and they are safe without it. */
+  get isFinished(): boolean {
+    return this.#isEnded || (this.isClosed && !this.isAhead && this.#writer.isDone);
+  }
+
+  get storageError(): string | undefined {
+    return this.#writer.error ?? this.#readError;
+  }
+
+  async #load(): Promise<void> {
+    try {
+      const { generation, copies, edits } = await this.#owner.store.read(this.name);
+      this.#generation = generation;
+      const applyRows = () => [...copies, ...edits].map(({ update }) => this.#applyRow(update));
+      if (!this.isClosed) Y.transact(this.#doc, applyRows, this, false);
+    } catch (error) {
+      this.#readError = failedTo('read', error);
+    }
+
+    const waiting = this.#waiting ?? [];
+    this.#waiting = undefined;
+    if (!this.isClosed) this.#sendOpen();
+    for (const send of waiting) send();
+    this.#owner.onChange();
+  }
+
+  #applyRow(update: Uint8Array): void {
+    try {
+      Y.applyUpdate(this.#doc, update);
+    } catch {
+      this.#readError = damaged(this.name);
+    }
+  }
+
+  #apply({ update, isEdit }: { update: Uint8Array; isEdit: boolean }): void {
+    if (isEdit && !this.#awaited) {
+      this.#awaited = 'report';
+      this.#owner.onChange();
+    }
+    Y.applyUpdate(this.#doc, update, this);
+  }
+
+  /** Whatever the leader lacks counts as an edit, because its author may have crashed unsaved. */
+  #onOpened(notice: DocumentNotice & { type: 'opened' }): void {
+    const theirs = Y.decodeSnapshot(notice.snapshot);
+    if (!covers(theirs, Y.snapshot(this.#doc))) this.#share(updateBeyond(theirs, this.#doc));
+
+    this.isAttached = true;
+    this.#awaited = undefined;
+    // The leader has read the same rows, and reports what is still wrong with them.
+    this.#readError = undefined;
+    this.#owner.onChange();
+    this.#apply(notice);
+  }
+
+  #onEdit(update: Uint8Array): void {
+    if (this.#batch.push(update) > 1) return;
+    this.#owner.onChange();
+    queueMicrotask(() => this.#flush());
+  }
+
+  #flush(): void {
+    const batch = this.#batch.splice(0);
+    if (batch.length === 0 || this.#isEnded) return;
+
+    // The first edit after a clearing is useless without the rest of the document.
+    const edit = this.#isCleared ? Y.encodeStateAsUpdate(this.#doc) : mergeUpdates(batch);
+    this.#isCleared = false;
+    this.#share(edit);
+  }
+
+  #share(update: Uint8Array): void {
+    const { name, client } = this;
+    const key = newRowKey(name, this.#generation);
+    const isCleared = this.#isCleared;
+    if (!isCleared) this.#writer.write([{ key, update }]);
+
+    const send = (): void => {
+      const edit = { name, client, generation: this.#generation, update, key, isCleared };
+      if (!this.#isEnded) this.#lastEdit = this.#owner.link.send({ type: 'edit', ...edit });
+    };
+    this.#lastEdit = Infinity;
+    if (this.#waiting) this.#waiting.push(send);
+    else send();
+  }
+
+  #onWritten(): void {
+    if (this.#isEnded) this.#writer.discard();
+    this.#discardIfUploaded();
+    this.#owner.onChange();
+  }
+
+  /** Once the server has the rejected edits, they are the leader's to store. */
+  #discardIfUploaded(): void {
+    if (!this.isAhead && !this.#owner.isReported(this.name)) this.#writer.discard();
+  }
+
+  #onDestroy(): void {
+    const { name, client } = this;
+    this.isClosed = true;
+    this.#flush();
+
+    // No answer to `open` counts from now on, so the leader gets everything instead.
+    if (this.#awaited === 'opened' && !this.#isEnded) this.#share(Y.encodeStateAsUpdate(this.#doc));
+    if (this.#awaited === 'opened') this.#awaited = undefined;
+    this.#owner.link.send({ type: 'close', name, client });
+    this.#owner.onChange();
+  }
+
+  #sendOpen(): void {
+    const { name, client } = this;
+    const stateVector = Y.encodeStateVector(this.#doc);
+    const generation = this.#generation;
+    this.#owner.link.send({ type: 'open', name, client, generation, stateVector });
+  }
+
+  #sendCursor(): void {
+    const { name, client } = this;
+    if (this.isClosed || !this.isAttached) return;
+    const update = encodeAwarenessUpdate(this.#awareness, [client]);
+    this.#owner.link.send({ type: 'cursor', name, client, update });
+  }
+
+  #removeCursors(clients: Client[]): void {
+    const others = clients.filter((client) => client !== this.client);
+    removeAwarenessStates(this.#awareness, others, this);
+    // A new connection repeats a cursor with the same clock, which would otherwise be ignored.
+    for (const client of others) this.#awareness.meta.delete(client);
+  }
+}

@@ -1,0 +1,184 @@
+import { withResolvers } from '@doyen/core/internal';
+import { MAX_OPEN_DOCUMENTS } from '../limits.ts';
+import type { Client, Progress, Request } from '../protocol.ts';
+import { DocumentStore } from '../store.ts';
+import type { DocumentsSnapshot, OpenDocument } from '../types.ts';
+import { LeaderLink, type Resource } from './leader-link.ts';
+import { NO_PROGRESS, Snapshots } from './snapshot.ts';
+import { TabDocument } from './tab-document.ts';
+
+/**
+ * This tab's open documents and what it knows of the others, from a login until `forget()`. It
+ * takes part in the election for as long as it is in use, or has something to upload or download.
+ */
+export class Tab {
+  readonly store: DocumentStore;
+  readonly #resource: Resource;
+  readonly #onChange: () => void;
+  readonly #documents = new Map<Client, TabDocument>();
+  readonly #snapshots = new Snapshots();
+  #link: LeaderLink | undefined;
+  #progress = NO_PROGRESS;
+  #notUploaded = new Set<string>();
+  #connected = new Set<string>();
+  #hasReport = false;
+  #userCount = 0;
+  #isStale = false;
+  /** Resolves when the pending change is announced. */
+  #nextChange = withResolvers<void>();
+  #isChangeDue = false;
+
+  /** @param onChange - Runs in a microtask, because `open()` and edits can happen in a render. */
+  constructor(database: string, resource: Resource, onChange: () => void) {
+    this.#resource = resource;
+    this.#onChange = onChange;
+    this.store = new DocumentStore(database, () => this.#forEach((each) => each.onCleared()));
+    this.store.forgotten.addEventListener('abort', () => this.#onForgotten());
+  }
+
+  open(name: string): OpenDocument {
+    const document = new TabDocument(name, {
+      store: this.store,
+      link: this.#connect(),
+      isReported: (name) => this.#notUploaded.has(name),
+      onChange: () => this.#changed(),
+    });
+    this.#documents.set(document.client, document);
+    this.#changed();
+    return document.handle;
+  }
+
+  /** Closes this tab's documents of that name, and drops their edits. */
+  end(name: string): void {
+    this.#forEach((document) => document.name === name && document.end());
+  }
+
+  /** Keeps the tab taking part until the returned function is called, once. */
+  retain(): () => void {
+    this.#userCount += 1;
+    if (!this.store.isForgotten) this.#connect();
+    return () => {
+      this.#userCount -= 1;
+      this.#changed();
+    };
+  }
+
+  /** Resolves once the snapshot shows the request's effect, or `signal` has aborted. */
+  async request(request: Request, signal: AbortSignal): Promise<void> {
+    const release = this.retain();
+    const link = this.#link;
+    const sequence = link?.send(request) ?? 0;
+    await this.until(() => (link?.handled ?? 0) >= sequence, signal);
+    release();
+  }
+
+  /** Resolves once the condition holds, `signal` has aborted, or the documents are forgotten. */
+  async until(condition: () => boolean, signal: AbortSignal): Promise<void> {
+    const wake = (): void => this.#changed();
+    signal.addEventListener('abort', wake);
+    while (!condition() && !signal.aborted && !this.store.isForgotten) {
+      await this.#nextChange.promise;
+    }
+    signal.removeEventListener('abort', wake);
+  }
+
+  get isFull(): boolean {
+    if (this.#documents.size < MAX_OPEN_DOCUMENTS) return false;
+    const open = [...this.#documents.values()].filter(({ isClosed }) => !isClosed);
+    return open.length >= MAX_OPEN_DOCUMENTS;
+  }
+
+  get snapshot(): DocumentsSnapshot {
+    if (this.#isStale) this.#refresh();
+    return this.#snapshots.current;
+  }
+
+  #connect(): LeaderLink {
+    if (this.#link) return this.#link;
+
+    this.#hasReport = false;
+    this.store.watch();
+    this.#link = new LeaderLink(this.#resource, {
+      onAttach: () => {
+        // Clearing site data closes the database, and is always followed by a new attachment.
+        this.store.watch();
+        this.#forEach((document) => document.isFinished || document.attach());
+      },
+      onNotice: (client, notice) => this.#documents.get(client)?.onNotice(notice),
+      onReport: (progress) => this.#onReport(progress),
+      onAvailabilityChange: () => this.#changed(),
+    });
+    return this.#link;
+  }
+
+  #disconnect(): void {
+    this.#link?.close();
+    this.#link = undefined;
+  }
+
+  #onReport(progress: Progress | undefined): void {
+    if (progress) {
+      this.#progress = progress;
+      this.#notUploaded = new Set(progress.notUploaded);
+      this.#connected = new Set(progress.connected);
+    }
+    this.#hasReport = true;
+    this.#forEach((document) => document.onReport());
+  }
+
+  #onForgotten(): void {
+    this.#progress = NO_PROGRESS;
+    this.#disconnect();
+    this.#forEach((document) => document.end());
+  }
+
+  #forEach(act: (document: TabDocument) => unknown): void {
+    // An app's listener can open or close documents meanwhile.
+    for (const document of [...this.#documents.values()]) act(document);
+    this.#changed();
+  }
+
+  #changed(): void {
+    this.#isStale = true;
+    if (this.#isChangeDue) return;
+    this.#isChangeDue = true;
+
+    queueMicrotask(() => {
+      this.#isChangeDue = false;
+      if (this.#isIdle(this.snapshot)) this.#disconnect();
+      this.#nextChange.resolve();
+      this.#nextChange = withResolvers();
+      this.#onChange();
+    });
+  }
+
+  /** Retrying a refusal is no reason to stay, because the login may be the next user's by now. */
+  #isIdle({ notUploaded, notDownloaded, statusOf }: DocumentsSnapshot): boolean {
+    if (this.#userCount + this.#documents.size > 0) return false;
+    const isRefused = (name: string): boolean => statusOf(name) === 'refused';
+    return notUploaded.every(isRefused) && notDownloaded.every(isRefused);
+  }
+
+  #refresh(): void {
+    const ahead: string[] = [];
+    const connecting: string[] = [];
+    let storageError: string | undefined;
+    for (const document of this.#documents.values()) {
+      const { name, isAttached, isClosed } = document;
+      if (document.isFinished) {
+        this.#documents.delete(document.client);
+        continue;
+      }
+
+      const isConnected = isAttached && this.#connected.has(name) && this.#link?.hasLeader;
+      if (!isClosed && !isConnected) connecting.push(name);
+      if (document.isAhead) ahead.push(name);
+      storageError ??= document.storageError;
+    }
+
+    const started = this.#hasReport ? 'ready' : 'starting';
+    const status = this.store.isForgotten ? 'forgotten' : started;
+    this.#snapshots.update(this.#progress, { status, ahead, connecting, storageError });
+    this.#isStale = false;
+  }
+}

@@ -1,0 +1,208 @@
+import {
+  BOOLEAN,
+  checkOptions,
+  checkValue,
+  DoyenError,
+  FUNCTION,
+  hasIndexedDb,
+  hasTabs,
+  SYSTEM_CLOCK,
+  setDeadline,
+} from '@doyen/core/internal';
+import { callGuarded } from '../../provider/guard-listeners.ts';
+import { MAX_OPEN_DOCUMENTS } from '../limits.ts';
+import type { DocumentStore } from '../store.ts';
+import type { DocumentsSnapshot, OpenDocument, SharedDocuments } from '../types.ts';
+import { checkName, checkVersions } from './arguments.ts';
+import type { Resource } from './leader-link.ts';
+import { STARTING } from './snapshot.ts';
+import { Tab } from './tab.ts';
+
+interface Subscriber {
+  readonly listener: (snapshot: DocumentsSnapshot) => void;
+  seen: DocumentsSnapshot;
+  release: () => void;
+}
+
+/** Implements one user's {@link SharedDocuments}, which outlive a logout. */
+export class UserDocuments {
+  readonly handle: SharedDocuments = {
+    open: (name) => this.#open(name),
+    keepOffline: (versions) => this.#keepOffline(versions),
+    remove: (name) => this.#remove(name),
+    forget: (options) => this.#forget(options),
+    reopen: () => this.#reopen(),
+    subscribe: (listener) => this.#subscribe(listener),
+    getSnapshot: () => this.#tab.snapshot,
+    getServerSnapshot: () => STARTING,
+  };
+  readonly #database: string;
+  readonly #resource: Resource;
+  readonly #subscribers = new Set<Subscriber>();
+  #tab: Tab;
+  #isAtRisk = false;
+
+  constructor(database: string, resource: Resource) {
+    this.#database = database;
+    this.#resource = resource;
+    this.#tab = this.#createTab();
+  }
+
+  get store(): DocumentStore {
+    return this.#tab.store;
+  }
+
+  #open(name: string): OpenDocument {
+    checkName(name, 'open()');
+    const tab = this.#use('open()');
+    if (!tab.isFull) return tab.open(name);
+
+    const message = `open(): this tab has ${MAX_OPEN_DOCUMENTS} documents open, which is the limit. Close each one with doc.destroy().`;
+    throw new DoyenError('busy', message);
+  }
+
+  async #keepOffline(versions: object): Promise<void> {
+    const entries = checkVersions(versions);
+    const tab = this.#use('keepOffline()');
+
+    const written = tab.store.write(({ listed }) => {
+      listed.clear();
+      for (const [name, version] of entries) listed.put(version, name);
+    });
+    await written.catch(failure('keepOffline(): the list could not be stored'));
+    await withinPatience((signal) => tab.request({ type: 'survey' }, signal));
+  }
+
+  async #remove(name: string): Promise<void> {
+    checkName(name, 'remove()');
+    const tab = this.#use('remove()');
+
+    tab.end(name);
+    const removed = tab.store.remove(name);
+    const generation = await removed.catch(failure('remove(): the copy could not be deleted'));
+    await withinPatience((signal) => tab.request({ type: 'remove', name, generation }, signal));
+  }
+
+  async #forget(options: { readonly discardEdits?: boolean } = {}): Promise<void> {
+    checkOptions({ discardEdits: BOOLEAN }, options, 'forget()');
+    if (this.store.isForgotten) return;
+    const tab = this.#use('forget()');
+
+    const release = tab.retain();
+    try {
+      if (!options.discardEdits) await upload(tab);
+      if (tab.store.isForgotten) return;
+      await tab.store.forget().catch(failure('forget(): the copies could not be deleted'));
+    } finally {
+      release();
+    }
+  }
+
+  #reopen(): void {
+    if (!hasTabs()) return;
+
+    if (this.store.isForgotten) {
+      this.#tab = this.#createTab();
+      for (const subscriber of this.#subscribers) subscriber.release = this.#tab.retain();
+      // A leader whose store is closed serves nobody, and that may be this tab.
+      this.#resource.reopen({ force: true });
+    }
+    void withinPatience((signal) => reconnect(this.#tab, { force: true }, signal));
+  }
+
+  #subscribe(listener: Subscriber['listener']): () => void {
+    checkValue('listener', listener, FUNCTION, 'subscribe()');
+    const seen = this.#tab.snapshot;
+    listener(seen);
+    if (!hasTabs()) return () => undefined;
+
+    const subscriber = { listener, seen, release: this.#tab.retain() };
+    this.#subscribers.add(subscriber);
+    return () => {
+      if (this.#subscribers.delete(subscriber)) subscriber.release();
+    };
+  }
+
+  #createTab(): Tab {
+    return new Tab(this.#database, this.#resource, () => this.#notify());
+  }
+
+  #notify(): void {
+    for (const subscriber of this.#subscribers) {
+      const { snapshot } = this.#tab;
+      if (snapshot === subscriber.seen) continue;
+      subscriber.seen = snapshot;
+      callGuarded(subscriber.listener, [snapshot]);
+    }
+
+    // Edits that are on the disk need no prompt, even offline.
+    const { storageError, notUploaded } = this.#tab.snapshot;
+    const isAtRisk = storageError !== undefined && notUploaded.length > 0;
+    if (isAtRisk === this.#isAtRisk) return;
+    this.#isAtRisk = isAtRisk;
+    if (isAtRisk) globalThis.addEventListener?.('beforeunload', this.#prompt);
+    else globalThis.removeEventListener?.('beforeunload', this.#prompt);
+  }
+
+  readonly #prompt = (event: Event): void => event.preventDefault();
+
+  #use(operation: string): Tab {
+    if (!hasTabs()) {
+      const message = `${operation} needs a browser. Call it from an effect or an event handler, not during server rendering.`;
+      throw new DoyenError('unsupported', message);
+    }
+    if (this.store.isForgotten) {
+      const message = `${operation}: a tab has called forget() for this user. Call reopen() after their next login.`;
+      throw new DoyenError('left', message);
+    }
+    return this.#tab;
+  }
+}
+
+/** Waits until the server has every edit from every tab, or throws. */
+async function upload(tab: Tab): Promise<void> {
+  const isUploaded = (): boolean => tab.snapshot.notUploaded.length === 0;
+  let hasAnswer = false;
+  await withinPatience(async (signal) => {
+    await reconnect(tab, { force: false }, signal);
+    hasAnswer = !signal.aborted;
+    await tab.until(isUploaded, signal);
+  });
+  if (tab.store.isForgotten) return;
+
+  // The lists omit what the leader cannot read, such as a newer release's database. Without a
+  // leader, only the disk knows of closed documents.
+  const unreadable = failure('forget(): the copies may have edits, but could not be read');
+  const stored = hasIndexedDb() ? await tab.store.survey().catch(unreadable) : undefined;
+  const unreported = hasAnswer ? [] : (stored?.edits.keys() ?? []);
+  const { size } = new Set([...tab.snapshot.notUploaded, ...unreported]);
+  if (size === 0) return;
+
+  const message = `forget(): ${size === 1 ? '1 document has' : `${size} documents have`} edits that are not uploaded, so nothing was deleted. Try again when the server can be reached, or pass { discardEdits: true }.`;
+  throw new DoyenError('save-failed', message);
+}
+
+async function reconnect(tab: Tab, { force }: { force: boolean }, signal: AbortSignal) {
+  const release = tab.retain();
+  // Only a leader that has answered is sure to get the next request.
+  await tab.request({ type: 'survey' }, signal);
+  await tab.request({ type: 'reconnect', force }, signal);
+  release();
+}
+
+/** Passes a signal that aborts when it is no longer worth waiting for the leader or the server. */
+async function withinPatience(wait: (signal: AbortSignal) => Promise<void>): Promise<void> {
+  const controller = new AbortController();
+  const cancel = setDeadline(() => controller.abort(), PATIENCE_MS, SYSTEM_CLOCK);
+  await wait(controller.signal);
+  cancel();
+}
+
+function failure(summary: string): (cause: unknown) => never {
+  return (cause) => {
+    throw new DoyenError('save-failed', `${summary}: ${String(cause)}`, { cause });
+  };
+}
+
+/** Long enough to replace a hung leader, and to upload a few documents. */
+const PATIENCE_MS = 5000;

@@ -1,0 +1,122 @@
+import type { Awareness } from 'y-protocols/awareness';
+import type * as Y from 'yjs';
+
+/**
+ * Runs in the leading tab when it needs a provider, and returns a function that creates one for a
+ * document. It runs again after `signal` has aborted, which it does when no provider is needed, when
+ * the browser comes back online, and after `reopen()`.
+ *
+ * If either function throws, the error is reported as uncaught, and it is retried with backoff.
+ */
+export type DocumentsFactory = (context: {
+  /** Send this to the server, which must check it against the login. */
+  readonly user: string;
+  /** Aborts once the providers have been destroyed. Close a socket that they share then. */
+  readonly signal: AbortSignal;
+}) => (name: string, doc: Y.Doc) => ServerProvider;
+
+/** A `HocuspocusProvider`, or y-websocket's `WebsocketProvider` with `disableBc: true`. */
+export interface ServerProvider {
+  readonly awareness: Awareness | null;
+  destroy(): void;
+}
+
+/** One user's documents. None of its functions needs `this`. */
+export interface SharedDocuments {
+  /**
+   * Opens a document, and returns a new `Y.Doc` each time. Close it with `doc.destroy()`.
+   *
+   * @param name - The name that the server knows it by.
+   * @throws TypeError or RangeError for an invalid name; {@link DoyenError} `left` after
+   * `forget()`, `busy` if this tab has 1,000 documents open, or `unsupported` on a server.
+   */
+  readonly open: (name: string) => OpenDocument;
+  /**
+   * Downloads each listed document, and again whenever its version changes. The list replaces the
+   * previous one in every tab, and deletes no copy. Resolves once the list is stored, after which
+   * `notDownloaded` shows the progress.
+   *
+   * @param versions - By name, a string or number that your server changes with each edit.
+   * @throws TypeError or RangeError for an invalid list, or one of over 10,000 names;
+   * {@link DoyenError} `save-failed` if it cannot be stored, or `left` after `forget()`.
+   */
+  readonly keepOffline: (versions: Readonly<Record<string, string | number>>) => Promise<void>;
+  /**
+   * Closes a document in every tab, and deletes this device's copy, including edits that are not
+   * uploaded. It does not tell the server.
+   *
+   * @throws TypeError or RangeError for an invalid name; {@link DoyenError} `save-failed` if the
+   * copy cannot be deleted, or `left` after `forget()`.
+   */
+  readonly remove: (name: string) => Promise<void>;
+  /**
+   * Closes every document in every tab, and deletes the user's copies. Call it at logout, while the
+   * login still works, because it first waits up to 5 s for uploads.
+   *
+   * @throws {@link DoyenError} `save-failed` if an edit is still not uploaded, in which case nothing
+   * is closed or deleted, or if the copies cannot be deleted.
+   */
+  readonly forget: (options?: {
+    /**
+     * Deletes edits that are not uploaded, without waiting for them.
+     * @defaultValue false
+     */
+    readonly discardEdits?: boolean;
+  }) => Promise<void>;
+  /**
+   * Call this after a login without a page load. It connects again, retries refused documents, and
+   * ends this tab's `forgotten` status.
+   */
+  readonly reopen: () => void;
+  /**
+   * Calls `listener` now and after each change, and keeps the documents syncing until the returned
+   * function is called. This is Svelte's store contract.
+   */
+  readonly subscribe: (listener: (snapshot: DocumentsSnapshot) => void) => () => void;
+  /**
+   * Returns the same object until something changes. It follows the other tabs and the server only
+   * while this tab has a subscriber, an open document, or something left to upload or download.
+   */
+  readonly getSnapshot: () => DocumentsSnapshot;
+  /** Returns the `starting` snapshot, for server rendering and hydration. */
+  readonly getServerSnapshot: () => DocumentsSnapshot;
+}
+
+/** A document that this tab has open. Tiptap's carets accept it as their `provider`. */
+export interface OpenDocument {
+  /** `remove()` and `forget()` destroy it, from any tab. A listener that throws cannot break it. */
+  readonly doc: Y.Doc;
+  readonly awareness: Awareness;
+  /**
+   * Resolves when `doc` has this device's copy, if there is one. It needs no network or leader, and
+   * never rejects: a failure to read is in `storageError`.
+   */
+  readonly whenLoaded: Promise<void>;
+}
+
+/** The state of one user's documents, as a tab sees it. */
+export interface DocumentsSnapshot {
+  /** While this is `starting`, the lists may be incomplete. It is `forgotten` after `forget()`. */
+  readonly status: 'starting' | 'ready' | 'forgotten';
+  /** The documents with edits that the server has not confirmed, whether they are open or not. */
+  readonly notUploaded: readonly string[];
+  /** The documents from `keepOffline()` whose copy is missing or outdated. */
+  readonly notDownloaded: readonly string[];
+  /**
+   * The documents that the server has refused, whose edits it has refused, or that exceed 32 MiB.
+   * Their copies and edits stay, and they are retried after about 1 s at first and 60 s at most.
+   */
+  readonly refused: readonly string[];
+  /** Why something cannot be stored on this device, or read from it. Edits are still uploaded. */
+  readonly storageError: string | undefined;
+  /** Sums up the lists for one document. */
+  readonly statusOf: (name: string) => DocumentStatus;
+}
+
+/**
+ * The first of these that applies to a document: it is in `refused`, `notUploaded` or
+ * `notDownloaded`; it is `connecting`, because this tab is starting, or has it open without a
+ * connection; or it is `synced`, which means that nothing is left to do.
+ */
+export type DocumentStatus =
+  'refused' | 'not-uploaded' | 'not-downloaded' | 'connecting' | 'synced';
