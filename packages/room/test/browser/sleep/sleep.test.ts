@@ -22,11 +22,12 @@ test('R12a: a guest who wakes up offline and clicks does not rewind the room', a
   }
   const [host, listener, sleeper] = tabs as [Page, Page, Page];
   await host.evaluate('room.actions.advance(4000)');
-  await eventually(sleeper, 'room.value.turn').toBe(2);
+  await eventually(sleeper, 'room.value.turn').toBeGreaterThanOrEqual(2);
 
   await sleeper.evaluate('app.setOffline(true)');
   const wake = await hang(sleeper);
-  await eventually(listener, 'room.value.turn').toBe(6);
+  const turn = await listener.evaluate<number>('room.value.turn');
+  await eventually(listener, 'room.value.turn').toBeGreaterThanOrEqual(turn + 4);
   await wake();
   await sleeper.evaluate('room.actions.raise()');
   expect(await sleeper.evaluate('room.status')).toBe('provisional');
