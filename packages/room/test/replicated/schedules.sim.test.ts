@@ -30,6 +30,14 @@ describe('random schedules', { timeout: 60_000 * SCHEDULES }, () => {
     expect(history.violations).toEqual([]);
   });
 
+  it.each([666304, 666341, 666461])(
+    'R11, R12: a minority whose flaps stay short does not fork again (seed %i)',
+    async (seed) => {
+      const { history } = await runSchedule(build, 'devices-flapping', seed);
+      expect(history.violations).toEqual([]);
+    },
+  );
+
   it('replays a seed exactly, with or without a trace', async () => {
     const first = await runSchedule(build, 'quorum', 1);
     const second = await runSchedule(build, 'quorum', 1, { isTraced: true });

@@ -3,6 +3,7 @@ import { SERVER_ID } from '@doyen/core/internal';
 import type { Application } from './application.ts';
 import { FAULTS, type Fault, pickVictim } from './faults.ts';
 import { isPrefix } from './history.ts';
+import { ShortGaps } from './short-gaps.ts';
 import type { Script, World } from './world.ts';
 
 /** Overlapping faults. Each gap between two is at most one of `gapsMs`. */
@@ -172,23 +173,23 @@ export const busyMinority =
       for (const id of minority) sim.node(id).leadership.setCandidacy(count % 2 === 1);
       await world.run(600);
     }
-    sim.net.loss(world.pick([0, 0.05]));
+    const lossRate = world.pick([0, 0.05]);
+    sim.net.loss(lossRate);
     if (isMajorityLeaderless) {
       // The minority will lead, and its recovery has to find the stronger fork.
       for (const id of majority) sim.node(id).leadership.setCandidacy(false);
       await world.run(1000, 8000);
     }
+    const gaps = new ShortGaps(world, minority, lossRate);
     for (let count = 0; count < flaps; count++) {
       sim.net.join(loner, world.pick(majority));
-      await world.run(500, 2500);
+      await gaps.run(500, 2500);
       sim.net.partition([minority]);
-      // After a longer gap, the minority would fork again, and could rightly win with its replays
-      // (R11).
-      await world.run(1000, 3000);
+      await gaps.run(1000, 3000);
     }
     for (const id of majority) {
       sim.net.join(loner, id);
-      await world.run(0, world.pick([300, 5000]));
+      await gaps.run(0, world.pick([300, 5000]));
     }
   };
 
