@@ -15,6 +15,7 @@ afterAll(() => browser.close());
 async function start(folder: string): Promise<string> {
   const child = spawn(process.execPath, [`examples/${folder}/start.mjs`], {
     cwd: root,
+    env: { ...process.env, PORT: '0' },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const exited = once(child, 'exit');
@@ -36,4 +37,14 @@ it.each(['event-source', 'mqtt', 'socket-io', 'trpc'])('%s starts and connects',
 
   await page.goto(url);
   await expect.poll(() => page.textContent('#status'), PATIENTLY).toBe('This tab is the leader.');
+});
+
+it('yjs-documents builds its page, starts and logs in', async () => {
+  const url = await start('yjs-documents');
+  const page = await browser.newPage();
+  onTestFinished(() => page.close());
+
+  await page.goto(url);
+  await page.getByText('Log in as Bob').click();
+  await page.waitForSelector('[type=submit]:enabled');
 });

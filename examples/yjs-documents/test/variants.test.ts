@@ -1,0 +1,153 @@
+// Runs the guide's blocks for y-websocket, Svelte and Vue as they are printed.
+
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { docs, setupWSConnection } from '@y/websocket-server/utils';
+import { build } from 'esbuild';
+import { compile } from 'svelte/compiler';
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
+import { compileScript, parse } from 'vue/compiler-sfc';
+import { WebSocketServer } from 'ws';
+import { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
+import { PATIENTLY } from '../../common/tabs.ts';
+
+const guide = readFileSync(new URL('../../../docs/guide/documents.md', import.meta.url), 'utf8');
+const block = (language: string) => guide.split(`\`\`\`${language}\n`)[1].split('```')[0];
+const poll = <Value>(read: () => Value) => expect.poll(read, PATIENTLY);
+
+const profiles = new DiskProfiles();
+afterAll(() => profiles.close());
+
+const fromSvelte = (source: string) => compile(source, {}).js.code;
+const fromVue = (source: string) =>
+  compileScript(parse(source).descriptor, { id: 'test', inlineTemplate: true }).content;
+
+/** Each `Editor` stands for one that stays bound to its first document, as Tiptap's does. */
+const FRAMEWORKS = {
+  Svelte: {
+    './Note': fromSvelte(block('svelte')),
+    './Editor.svelte': fromSvelte(
+      `<script>let { note } = $props(); globalThis.doc = note.doc;</script><hr>`,
+    ),
+    './main': `import { mount } from 'svelte';
+      import { SvelteMap } from 'svelte/reactivity';
+      import Note from './Note';
+      const state = new SvelteMap([['name', 'first']]);
+      globalThis.show = (name) => state.set('name', name);
+      mount(Note, { target: document.body, props: { user: 'Ada', get name() { return state.get('name'); } } });`,
+  },
+  Vue: {
+    './Note': fromVue(block('vue')),
+    './Editor.vue': fromVue(
+      `<script setup>const props = defineProps(['note']); globalThis.doc = props.note.doc;</script>
+      <template><hr></template>`,
+    ),
+    './main': `import { createApp, h, ref } from 'vue';
+      import Note from './Note';
+      const name = ref('first');
+      globalThis.show = (next) => (name.value = next);
+      createApp(() => h(Note, { user: 'Ada', name: name.value })).mount(document.body);`,
+  },
+};
+
+async function bundle(modules: Record<string, string>): Promise<string> {
+  const resolveDir = import.meta.dirname;
+  const contents =
+    "import './main'; import { notesOf } from './notes.ts'; globalThis.notes = notesOf('Ada');";
+  const { outputFiles } = await build({
+    stdin: { contents, resolveDir },
+    bundle: true,
+    write: false,
+    format: 'esm',
+    conditions: ['doyen-source'],
+    plugins: [
+      {
+        name: 'guide',
+        setup(plugin) {
+          plugin.onResolve({ filter: /^\.\/(main|Note|Editor\.\w+|notes\.ts)$/ }, ({ path }) => ({
+            path,
+            namespace: 'guide',
+          }));
+          plugin.onLoad({ filter: /./, namespace: 'guide' }, ({ path }) => ({
+            contents: modules[path],
+            resolveDir,
+          }));
+        },
+      },
+    ],
+  });
+  return outputFiles[0].text;
+}
+
+/** Serves the page and the printed y-websocket server, whose cookie is the user's id. */
+async function serve(modules: Record<string, string>): Promise<string> {
+  const server = createServer((request, response) => {
+    if (request.url === '/page.js')
+      response.setHeader('content-type', 'text/javascript').end(script);
+    else response.end('<!doctype html><body><script type="module" src="/page.js"></script>');
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => {
+    server.close();
+    for (const doc of docs.values()) doc.destroy();
+    docs.clear();
+  });
+
+  const origin = `http://127.0.0.1:${server.address().port}`;
+  const notes = readFileSync(new URL('../y-websocket.ts', import.meta.url), 'utf8').replace(
+    'wss://example.com',
+    origin.replace('http', 'ws'),
+  );
+  const script = await bundle({ ...modules, './notes.ts': notes });
+
+  const scope = {
+    server,
+    console: { error: vi.fn() }, // a closing browser resets its sockets
+    setupWSConnection,
+    WebSocketServer,
+    userOfCookie: (cookie?: string) => cookie?.replace('user=', ''),
+    mayOpen: (_user: string, name: string) => name !== 'was deleted?',
+  };
+  const source = block('js')
+    .replaceAll(/^import .*/gm, '')
+    .replace('https://example.com', origin);
+  new Function(...Object.keys(scope), source)(...Object.values(scope));
+  return origin;
+}
+
+it.each(Object.entries(FRAMEWORKS))('%s follows a document on y-websocket', async (_, modules) => {
+  const url = await serve(modules);
+  const tab = await profiles.newPage();
+  onTestFinished(() => tab.context().close());
+  const errors: Error[] = [];
+  tab.on('pageerror', (error) => errors.push(error));
+  const logIn = (value: string) => tab.context().addCookies([{ name: 'user', value, url }]);
+  const status = () => tab.textContent('p');
+  const editors = () => tab.locator('hr').count();
+
+  await logIn('Bob');
+  await tab.goto(url);
+  await poll(status).toBe('refused');
+  await tab.evaluate(() => doc.getText().insert(0, 'Milk'));
+  await logIn('Ada');
+  await poll(status).toBe('synced');
+  expect(docs.get('first')?.getText().toString()).toBe('Milk');
+
+  await tab.evaluate(() => show('was deleted?'));
+  await poll(status).toBe('refused');
+  expect(await tab.evaluate(() => [doc.isDestroyed, doc.getText().toString()])).toEqual([
+    false,
+    '',
+  ]);
+  await tab.evaluate(() => notes.remove('was deleted?'));
+  await poll(editors).toBe(0);
+
+  await tab.evaluate(() => show('first'));
+  await poll(editors).toBe(1);
+  await tab.evaluate(() => notes.forget());
+  await poll(editors).toBe(0);
+  await tab.evaluate(() => notes.reopen());
+  await poll(() => tab.evaluate(() => !doc.isDestroyed && doc.getText().toString())).toBe('Milk');
+  expect(errors).toEqual([]);
+});

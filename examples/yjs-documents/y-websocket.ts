@@ -1,0 +1,7 @@
+import { sharedDocuments } from '@doyen/yjs';
+import { WebsocketProvider } from 'y-websocket';
+
+export const notesOf = sharedDocuments('notes', ({ user }) => (name, doc) => {
+  const options = { params: { user }, disableBc: true }; // this runs in one of the user's tabs
+  return new WebsocketProvider('wss://example.com', encodeURIComponent(name), doc, options);
+});
