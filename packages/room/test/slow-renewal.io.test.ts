@@ -12,19 +12,26 @@ type Renewal = readonly [afterMs: number, delayMs: number];
 
 const NEVER: Renewal = [3_600_000, 0];
 
-/** Opens a page with a job for each renewal. The first one leads. */
-async function play(seed: number, oneWayMs: number, renewals: readonly Renewal[]) {
+/**
+ * Opens a page with a job for each renewal. The first one leads.
+ *
+ * @param rounds - How often each renewal happens, with a second in the room between two.
+ */
+async function play(seed: number, oneWayMs: number, renewals: readonly Renewal[], rounds = 1) {
   const site = startVirtualSite(seed, oneWayMs);
   const settledAt = Date.now() + SETTLING_MS;
   const pages: { isRunning: boolean; starts: number }[] = [];
 
   for (const [afterMs, delayMs] of renewals) {
     const page = { isRunning: false, starts: 0 };
-    const expiresAt = settledAt + afterMs;
+    let expiresAt = settledAt + afterMs;
+    let remaining = rounds;
     const room = await site.visit(`page ${pages.push(page)}`, async () => {
       if (Date.now() < expiresAt) return `${expiresAt}`;
       await new Promise((resolve) => setTimeout(resolve, delayMs));
-      return `${expiresAt + NEVER[0]}`;
+      remaining -= 1;
+      expiresAt = Date.now() + (remaining > 0 ? 1000 : NEVER[0]);
+      return `${expiresAt}`;
     });
     void room.node.leadership.lead(({ signal }) => {
       page.isRunning = true;
@@ -55,6 +62,15 @@ describe.each([1, 40])('with %i ms each way', (oneWayMs) => {
     async (offsetMs) => {
       const renewals = [offsetMs, 1000, 1700].map((afterMs): Renewal => [afterMs, 2300]);
       const outcome = await play(offsetMs, oneWayMs, renewals);
+      expect(outcome).toEqual({ starts: [1, 0, 0], idleMs: 0, overlapMs: 0 });
+    },
+  );
+
+  test.each(offsets)(
+    'D53a, M24b: followers notice a leader that is back for only a second (from %i ms)',
+    async (offsetMs) => {
+      const renewals = [200, 100, 0].map((afterMs): Renewal => [offsetMs + afterMs, 2300]);
+      const outcome = await play(offsetMs, oneWayMs, renewals, 4);
       expect(outcome).toEqual({ starts: [1, 0, 0], idleMs: 0, overlapMs: 0 });
     },
   );
