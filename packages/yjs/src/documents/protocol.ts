@@ -24,8 +24,6 @@ export type Request =
       readonly update: Uint8Array;
       /** The row in which the tab is storing it. */
       readonly key: RowKey;
-      /** Whether it was cleared from the disk, and must stay off it until the server accepts it. */
-      readonly isCleared: boolean;
     })
   | (Address & { readonly type: 'cursor'; readonly update: Uint8Array })
   | { readonly type: 'remove'; readonly name: string; readonly generation: number }

@@ -33,6 +33,8 @@ interface HocuspocusProvider extends ServerProvider {
   on(event: 'close', listener: (data: { event?: CloseEvent }) => void): void;
   on(event: 'authenticationFailed', listener: () => void): void;
   attach(): void;
+  sendToken(): Promise<void>;
+  startSync(): void;
   forceSync(): void;
 }
 
@@ -74,9 +76,15 @@ function adaptHocuspocus(provider: HocuspocusProvider, listener: AdapterListener
   provider.on('message', ({ event }) => read(event, listener, { isAddressed: true }));
   provider.on('authenticationFailed', () => fail('refused'));
   provider.on('close', ({ event }) => {
-    // If the socket is still connected, the server has closed only this document.
-    if (socket.status === 'connected' && event?.code === NORMAL_CLOSURE) fail('closed');
-    else listener.onClose(event?.code);
+    if (event?.reason === 'provider_initiated') {
+      // This answers the previous provider's goodbye, which may have swallowed this one's login.
+      listener.onClose(undefined);
+      void provider.sendToken().then(() => provider.startSync());
+    } else if (socket.status === 'connected' && event?.code === NORMAL_CLOSURE) {
+      fail('closed');
+    } else {
+      listener.onClose(event?.code);
+    }
   });
   hideOwnCursor(provider);
   provider.attach();

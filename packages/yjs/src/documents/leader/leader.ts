@@ -1,3 +1,4 @@
+import { DoyenError } from '@doyen/core/internal';
 import type { SharedContext, TopicContext } from '@doyen/core/shared';
 import { reportThrown } from '../../provider/guard-listeners.ts';
 import { SWEEP_MS } from '../limits.ts';
@@ -36,7 +37,7 @@ class Leader {
   readonly #context: Context;
   readonly #providers: Providers;
   readonly #scheduler: Scheduler;
-  /** Aborts with the term, or when the user is forgotten. */
+  /** Aborts with the term, or when the database is deleted. */
   readonly #signal: AbortSignal;
   #isTickDue = false;
 
@@ -53,11 +54,19 @@ class Leader {
       onChange: () => this.#scheduleTick(),
     });
 
-    signal.addEventListener('abort', () => this.#scheduler.close());
-    for (const cause of [context.signal, store.forgotten]) {
-      if (cause.aborted) controller.abort();
-      cause.addEventListener('abort', () => controller.abort(), { signal });
-    }
+    const stop = (options: { canWrite: boolean }): void => {
+      controller.abort();
+      this.#scheduler.close(options);
+    };
+    // What the sessions know of the disk is no longer true, and they must not refill it.
+    const onCleared = (): void => {
+      stop({ canWrite: false });
+      context.fail(new DoyenError('storage-cleared', 'The browser has closed the database.'));
+    };
+    context.signal.addEventListener('abort', () => stop({ canWrite: true }));
+    store.addEventListener('cleared', onCleared, { signal });
+    store.addEventListener('forgotten', () => stop({ canWrite: false }), { signal });
+    if (store.isForgotten) stop({ canWrite: false });
 
     // A provider's own backoff can be 30 s by now, and its socket can have died without closing.
     const reconnect = (): void => this.#scheduler.reconnect({ force: true });

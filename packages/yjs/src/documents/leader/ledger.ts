@@ -14,16 +14,10 @@ interface LedgerOptions {
   onChange(): void;
 }
 
-/**
- * - `stored`: the leader has read the row, or is writing it.
- * - `reported`: a tab is writing it, which may fail.
- * - `cleared`: it was cleared with the site's data, and stays off the disk.
- */
-type Source = 'stored' | 'reported' | 'cleared';
-
 interface Edit extends Row {
   readonly content: Edits;
-  readonly source: Source;
+  /** False if the leader has only been told of the row, which its tab may fail to write. */
+  readonly isStored: boolean;
 }
 
 /** One transaction. An edit's row is deleted only together with storing its content elsewhere. */
@@ -80,8 +74,8 @@ export class Ledger {
   }
 
   /** @throws Error if the update is malformed. */
-  addEdit({ key, update }: Row, source: Source): void {
-    this.#edits.set(key[2], { key, update, content: editsIn(update), source });
+  addEdit({ key, update }: Row, { isStored }: Pick<Edit, 'isStored'>): void {
+    this.#edits.set(key[2], { key, update, content: editsIn(update), isStored });
     if (this.#edits.size > MAX_ROWS) this.#mergeEdits();
   }
 
@@ -105,7 +99,7 @@ export class Ledger {
 
   /** Stores the edits that the leader has only been told about. */
   secureEdits(): void {
-    if ([...this.#edits.values()].some(({ source }) => source === 'reported')) this.#mergeEdits();
+    if ([...this.#edits.values()].some(({ isStored }) => !isStored)) this.#mergeEdits();
   }
 
   /** After a failure, only a retry writes, or a full disk would be tried on every keystroke. */
@@ -143,8 +137,7 @@ export class Ledger {
 
   /** Whether nothing would be lost with this object, except copies that do not fit on the disk. */
   get canRelease(): boolean {
-    const hasCleared = [...this.#edits.values()].some(({ source }) => source === 'cleared');
-    return !this.#writing && this.#changes.obsolete.length === 0 && !hasCleared;
+    return !this.#writing && this.#changes.obsolete.length === 0;
   }
 
   get hasFailed(): boolean {
@@ -193,7 +186,7 @@ export class Ledger {
   #readEdit(row: Row): void {
     try {
       this.#options.apply(row.update, true);
-      this.addEdit(row, 'stored');
+      this.addEdit(row, { isStored: true });
     } catch {
       this.isDamaged = true;
       this.#changes.damaged.push(row);
@@ -207,7 +200,7 @@ export class Ledger {
     const row = { key: newRowKey(this.#options.name, this.generation), update };
 
     this.#edits.clear();
-    this.addEdit(row, 'stored');
+    this.addEdit(row, { isStored: true });
     // It includes any earlier merger that is still unconfirmed.
     this.#changes.merged.splice(0, Infinity, row);
     this.#changes.obsolete.push(...edits.map(({ key }) => key));

@@ -81,8 +81,14 @@ export class Scheduler {
 
   /** Retries failed writes, closes an unused socket, and finds the edits of tabs that are gone. */
   sweep(): Promise<void> {
-    for (const { ledger } of this.#sessions.values()) ledger.save({ isRetry: true });
-    if (!this.#hasConnections) this.#options.providers.stop();
+    const sessions = [...this.#sessions.values()];
+    for (const { ledger } of sessions) ledger.save({ isRetry: true });
+
+    // A Hocuspocus 3 server never answers again for a document that it has refused on a socket.
+    const isStuck = sessions.some(
+      ({ name, isIgnored }) => isIgnored && this.#backlog.isRefused(name),
+    );
+    if (isStuck || !this.#hasConnections) this.#disconnect();
     return this.survey();
   }
 
@@ -96,18 +102,17 @@ export class Scheduler {
   }
 
   reconnect({ force }: { readonly force: boolean }): void {
-    const sessions = [...this.#sessions.values()];
-    if (force || !sessions.some(({ isLive }) => isLive)) {
-      for (const session of sessions) session.disconnect();
-      this.#options.providers.stop();
-    }
+    if (force || ![...this.#sessions.values()].some(({ isLive }) => isLive)) this.#disconnect();
     this.#backlog.forgive();
     this.#changed();
   }
 
-  close(): void {
+  close({ canWrite }: { readonly canWrite: boolean }): void {
     this.#isClosed = true;
-    for (const session of this.#sessions.values()) session.close();
+    for (const session of this.#sessions.values()) {
+      if (!canWrite) session.ledger.discard();
+      session.close();
+    }
     this.#sessions.clear();
     this.#options.providers.stop();
   }
@@ -144,6 +149,11 @@ export class Scheduler {
       else this.#backlog.uploads.add(name);
     }
     await Promise.all(reloads);
+  }
+
+  #disconnect(): void {
+    for (const session of this.#sessions.values()) session.disconnect();
+    this.#options.providers.stop();
   }
 
   #sessionOf(name: string, generation = 0): Session {
@@ -197,37 +207,54 @@ export class Scheduler {
   #reviewTurn({ name, hasWork, isLive }: Session): void {
     if (this.#seated.has(name) || !hasWork || this.#backlog.isResting(name)) {
       if (this.#turns.delete(name) && !hasWork) this.#backlog.onTurnFinished(name);
-    } else if (isLive) {
-      // This includes a document that has just been closed, whose last edits are on their way.
-      this.#turns.set(name, this.#turns.get(name) ?? 0);
+    } else if (isLive && !this.#turns.has(name)) {
+      // The document has just been closed, and its last edits are on their way.
+      this.#startTurn(name);
     }
   }
 
   #startTurns(): void {
+    const { uploads } = this.#backlog;
     for (const name of this.#backlog.due()) {
       const session = this.#sessions.get(name);
       const isServed = this.#turns.has(name) || this.#seated.has(name);
       if (isServed || (session && !session.hasWork)) continue;
-      if (this.#turns.size >= MAX_TURNS && !this.#makeWayFor(name)) return;
 
-      // A server that is slow to load a document gets longer each time, or it might never finish.
-      this.#turns.set(name, performance.now() + SWEEP_MS * 2 ** this.#backlog.stallsOf(name));
-      this.#sessionOf(name);
+      const turns = [...this.#turns.keys()];
+      if (uploads.has(name)) {
+        // Offline, downloads would hold every turn, and go first when the server is back.
+        const idle = turns.filter((each) => !uploads.has(each) && !this.#isLive(each));
+        for (const each of idle) this.#turns.delete(each);
+      } else if (turns.some((each) => uploads.has(each) && !this.#isOverdue(each))) {
+        return;
+      }
+
+      if (this.#turns.size >= MAX_TURNS && !this.#endStalledTurn()) return;
+      this.#startTurn(name);
     }
   }
 
-  /** Ends a turn that the server has not answered, if it is overdue or less urgent. */
-  #makeWayFor(waiting: string): boolean {
-    const { uploads } = this.#backlog;
-    for (const [name, dueAt] of this.#turns) {
-      const isOverdue = performance.now() > dueAt;
-      const isLessUrgent = uploads.has(waiting) && !uploads.has(name);
-      if (this.#sessions.get(name)?.isLive || !(isOverdue || isLessUrgent)) continue;
+  #startTurn(name: string): void {
+    // A server that is slow to load a document gets longer each time, or it might never finish.
+    this.#turns.set(name, performance.now() + SWEEP_MS * 2 ** this.#backlog.stallsOf(name));
+    this.#sessionOf(name);
+  }
 
-      if (isOverdue) this.#backlog.onStalled(name);
-      return this.#turns.delete(name);
-    }
-    return false;
+  /** Returns whether there was an overdue turn that the server has not answered. */
+  #endStalledTurn(): boolean {
+    const turns = [...this.#turns.keys()];
+    const stalled = turns.find((name) => this.#isOverdue(name) && !this.#isLive(name));
+    if (stalled === undefined) return false;
+    this.#backlog.onStalled(stalled);
+    return this.#turns.delete(stalled);
+  }
+
+  #isOverdue(name: string): boolean {
+    return performance.now() > (this.#turns.get(name) ?? 0);
+  }
+
+  #isLive(name: string): boolean {
+    return this.#sessions.get(name)?.isLive ?? false;
   }
 
   #place(session: Session): void {

@@ -87,8 +87,8 @@ export class Session {
     this.#host.onChange();
   }
 
-  edit({ client, key, update, isCleared }: Request & { type: 'edit' }): void {
-    this.ledger.addEdit({ key, update }, isCleared ? 'cleared' : 'reported');
+  edit({ client, key, update }: Request & { type: 'edit' }): void {
+    this.ledger.addEdit({ key, update }, { isStored: false });
     this.#apply(update, { author: client, isEdit: true });
   }
 
@@ -189,6 +189,11 @@ export class Session {
 
   get isLive(): boolean {
     return this.#connection?.isLive ?? false;
+  }
+
+  /** Whether the server has left an attempt on an open socket unanswered for a long time. */
+  get isIgnored(): boolean {
+    return this.#connection?.isIgnored ?? false;
   }
 
   get isSynced(): boolean {

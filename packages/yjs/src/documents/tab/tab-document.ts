@@ -48,7 +48,7 @@ export class TabDocument {
   #lastEdit = 0;
   /** What must happen before the leader's list is known to account for this document's content. */
   #awaited: 'opened' | 'report' | undefined;
-  /** Set from a clearing of site data until the next edit. */
+  /** Set while the document stays off the disk, from a clearing of site data to the next edit. */
   #isCleared = false;
   #isEnded = false;
 
@@ -75,17 +75,16 @@ export class TabDocument {
 
   /** Starts over with a leader that may know nothing of this document. */
   attach(): void {
-    const mayHaveEdits = this.isAhead || this.#owner.isReported(this.name);
     this.isAttached = false;
     if (this.#waiting) return;
 
     if (this.isClosed) {
       // Its edits may build on another tab's, which the last leader has taken along.
-      this.#share(Y.encodeStateAsUpdate(this.#doc));
+      this.#shareAll();
       return;
     }
 
-    if (mayHaveEdits) this.#awaited = 'opened';
+    if (this.#mayHaveEdits) this.#awaited = 'opened';
     this.#removeCursors([...this.#awareness.meta.keys()]);
     this.#sendOpen();
   }
@@ -106,11 +105,15 @@ export class TabDocument {
     this.#discardIfUploaded();
   }
 
-  /** Writing the document back now could leave it on a computer that its user has logged out of. */
+  /**
+   * Stores the document again only if it has edits to upload. Clearing site data usually means a
+   * logout, after which the user expects nothing to be left on the computer.
+   */
   onCleared(): void {
-    this.#isCleared = true;
     this.#generation = ANY_GENERATION;
     this.#writer.discard();
+    this.#isCleared = !this.#mayHaveEdits;
+    this.#shareAll();
   }
 
   /** Closes the document, and stores nothing more. */
@@ -134,6 +137,10 @@ export class TabDocument {
 
   get storageError(): string | undefined {
     return this.#writer.error ?? this.#readError;
+  }
+
+  get #mayHaveEdits(): boolean {
+    return this.isAhead || this.#owner.isReported(this.name);
   }
 
   async #load(): Promise<void> {
@@ -190,7 +197,7 @@ export class TabDocument {
 
   #flush(): void {
     const batch = this.#batch.splice(0);
-    if (batch.length === 0 || this.#isEnded) return;
+    if (batch.length === 0) return;
 
     // The first edit after a clearing is useless without the rest of the document.
     const edit = this.#isCleared ? Y.encodeStateAsUpdate(this.#doc) : mergeUpdates(batch);
@@ -198,14 +205,18 @@ export class TabDocument {
     this.#share(edit);
   }
 
+  #shareAll(): void {
+    if (!this.#isCleared && !this.#isEnded) this.#share(Y.encodeStateAsUpdate(this.#doc));
+  }
+
   #share(update: Uint8Array): void {
+    if (this.#isCleared || this.#isEnded) return;
     const { name, client } = this;
     const key = newRowKey(name, this.#generation);
-    const isCleared = this.#isCleared;
-    if (!isCleared) this.#writer.write([{ key, update }]);
+    this.#writer.write([{ key, update }]);
 
     const send = (): void => {
-      const edit = { name, client, generation: this.#generation, update, key, isCleared };
+      const edit = { name, client, generation: this.#generation, update, key };
       if (!this.#isEnded) this.#lastEdit = this.#owner.link.send({ type: 'edit', ...edit });
     };
     this.#lastEdit = Infinity;
@@ -221,7 +232,7 @@ export class TabDocument {
 
   /** Once the server has the rejected edits, they are the leader's to store. */
   #discardIfUploaded(): void {
-    if (!this.isAhead && !this.#owner.isReported(this.name)) this.#writer.discard();
+    if (!this.#mayHaveEdits) this.#writer.discard();
   }
 
   #onDestroy(): void {
@@ -230,8 +241,10 @@ export class TabDocument {
     this.#flush();
 
     // No answer to `open` counts from now on, so the leader gets everything instead.
-    if (this.#awaited === 'opened' && !this.#isEnded) this.#share(Y.encodeStateAsUpdate(this.#doc));
-    if (this.#awaited === 'opened') this.#awaited = undefined;
+    if (this.#awaited === 'opened') {
+      this.#awaited = undefined;
+      this.#shareAll();
+    }
     this.#owner.link.send({ type: 'close', name, client });
     this.#owner.onChange();
   }

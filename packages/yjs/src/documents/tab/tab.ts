@@ -32,8 +32,9 @@ export class Tab {
   constructor(database: string, resource: Resource, onChange: () => void) {
     this.#resource = resource;
     this.#onChange = onChange;
-    this.store = new DocumentStore(database, () => this.#forEach((each) => each.onCleared()));
-    this.store.forgotten.addEventListener('abort', () => this.#onForgotten());
+    this.store = new DocumentStore(database);
+    this.store.addEventListener('cleared', () => this.#forEach((each) => each.onCleared()));
+    this.store.addEventListener('forgotten', () => this.#onForgotten());
   }
 
   open(name: string): OpenDocument {
