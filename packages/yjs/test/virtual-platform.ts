@@ -46,9 +46,19 @@ export function runAs<Result>(id: string, code: () => Result): Result {
   return tab.run(id, code);
 }
 
+/** Puts the rest of the running code in a tab's context. */
+export function continueAs(id: string): void {
+  tab.enterWith(id);
+}
+
 /** Runs a node's callbacks in its tab's context. */
 export function own(node: DoyenNode): void {
-  const { id, leadership } = node;
+  ownAs(node.id, node);
+}
+
+/** Like `own()`, for a tab that has several nodes. */
+export function ownAs(id: string, node: DoyenNode): void {
+  const { leadership } = node;
   for (const target of [node, leadership]) adopt(id, target);
   const onEvent = node.features.onEvent.bind(node.features);
   node.features.onEvent = (event) => runAs(id, () => onEvent(event));
@@ -120,5 +130,5 @@ const RealChannel = MessageChannel;
 export function ChannelOfTab() {
   if (!currentTab()) return new RealChannel();
   const port1 = { onmessage: () => undefined, close: () => undefined };
-  return { port1, port2: { postMessage: () => setTimeout(() => port1.onmessage()) } };
+  return { port1, port2: { postMessage: () => setTimeout(() => port1.onmessage?.()) } };
 }

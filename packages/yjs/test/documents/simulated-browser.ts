@@ -1,0 +1,253 @@
+import { setMaxListeners } from 'node:events';
+import { setImmediate } from 'node:timers/promises';
+import { type Simulation, simulate } from '@doyen/core/testing';
+import { expect, onTestFinished, vi } from 'vitest';
+import { Dice } from '../../../../test-support/fuzz/dice.ts';
+import { testDouble } from '../../../core/src/engines/tabs/test-double.ts';
+import { registry } from '../../../core/src/features/shared/registry.ts';
+import { reportSiteDataCleared } from '../../../core/src/features/shared/site-data.ts';
+import {
+  type DocumentsFactory,
+  type OpenDocument,
+  type SharedDocuments,
+  sharedDocuments,
+} from '../../src/index.ts';
+import { Network } from '../socket/network.ts';
+import {
+  ChannelOfTab,
+  continueAs,
+  currentTab,
+  enter,
+  exit,
+  ownAs,
+  runAs,
+} from '../virtual-platform.ts';
+import { SimulatedDisk } from './simulated-disk.ts';
+import { type Kind, SimulatedServer } from './simulated-server.ts';
+
+/** One page. Its functions run in its own context, so that their timers hang and end with it. */
+export class Page {
+  readonly id: string;
+  readonly notes: SharedDocuments;
+  /** The simulator's nodes: one for the page's timers, and one for each time that it has joined. */
+  readonly nodes: string[];
+  readonly openedAt = performance.now();
+  readonly documents = new Map<OpenDocument, string>();
+
+  constructor(id: string, factory: DocumentsFactory, user: string) {
+    this.id = id;
+    this.nodes = [id];
+    // Otherwise this would count as a hot reload of another page's definition.
+    registry.clear();
+    const notes = runAs(id, () => sharedDocuments('notes', factory)(user));
+    const [family] = registry.values();
+    onTestFinished(() => family.reset());
+    // The engine calls a resource's factory outside of any tab's context.
+    const { definition } = family;
+    const lead = definition.factory;
+    Object.assign(definition, { factory: (context) => runAs(id, () => lead(context)) });
+    const bound = Object.entries(notes).map(([name, method]) => [
+      name,
+      (...values) => runAs(id, () => method(...values)),
+    ]);
+    this.notes = Object.fromEntries(bound);
+  }
+
+  open(name: string): OpenDocument {
+    const document = this.notes.open(name);
+    this.documents.set(document, name);
+    document.doc.on('destroy', () => this.documents.delete(document));
+    return document;
+  }
+
+  write({ doc }: OpenDocument, piece: string): void {
+    runAs(this.id, () => doc.getText().insert(doc.getText().length, piece));
+  }
+
+  close({ doc }: OpenDocument): void {
+    runAs(this.id, () => doc.destroy());
+  }
+
+  /** Opens a document, adds to it and closes it, all in one task. */
+  jot(name: string, piece: string): void {
+    const document = this.open(name);
+    this.write(document, piece);
+    this.close(document);
+  }
+
+  get snapshot() {
+    return this.notes.getSnapshot();
+  }
+}
+
+/** Pages that run `sharedDocuments()` on the tabs engine, with a real server's code. */
+export class SimulatedBrowser {
+  readonly sim: Simulation;
+  readonly disk: SimulatedDisk;
+  readonly server: SimulatedServer;
+  readonly network: Network;
+  readonly pages = new Map<string, Page>();
+  /** What has been reported as uncaught or logged. The test must take out what it expects. */
+  readonly errors: unknown[] = [];
+  /** The providers that have not been destroyed. */
+  readonly providers = new Set<unknown>();
+  login = 'ann';
+  /** Lets a test break the app's factory. */
+  wrapFactory = (factory: DocumentsFactory, _page: string): DocumentsFactory => factory;
+  readonly #events = new EventTarget();
+  #count = 0;
+
+  constructor(kind: Kind = 'hocuspocus', seed = 1) {
+    const sim = simulate({ seed, engine: 'tabs', nodes: 0 });
+    this.sim = sim;
+    setMaxListeners(0, this.#events);
+    this.disk = new SimulatedDisk(sim);
+    enter(sim);
+    this.server = new SimulatedServer(kind);
+    this.network = new Network(sim, (end) => this.server.serve(end));
+
+    const dice = new Dice(seed + 1);
+    vi.spyOn(Math, 'random').mockImplementation(() => dice.below(2 ** 30) / 2 ** 30);
+    vi.spyOn(crypto, 'getRandomValues').mockImplementation((array) =>
+      (array as Uint32Array).map(() => dice.below(2 ** 32)),
+    );
+    vi.stubGlobal('MessageChannel', ChannelOfTab);
+    vi.stubGlobal('indexedDB', this.disk.indexedDB);
+    vi.stubGlobal('IDBKeyRange', this.disk.IDBKeyRange);
+    vi.stubGlobal('reportError', (error) => this.errors.push(error));
+    vi.stubGlobal('addEventListener', (type, listener, options) => {
+      const tab = currentTab();
+      const deliver = () => this.#inPage(tab, listener);
+      if (type === 'online') this.#events.addEventListener(type, deliver, options);
+    });
+    testDouble.join = async () => this.#join(currentTab());
+
+    onTestFinished(async () => {
+      // A page that reacted to its reset after the next test had begun would join that test.
+      for (let turn = 0; turn < 5; turn++) await setImmediate();
+      testDouble.join = null;
+      this.server.close();
+      exit();
+      vi.unstubAllGlobals();
+      vi.restoreAllMocks();
+      expect(this.errors).toEqual([]);
+    });
+  }
+
+  /** Opens a page, which subscribes as an app's status line would. */
+  add({ user = 'ann', isSubscribed = true } = {}): Page {
+    const id = `t${++this.#count}`;
+    this.sim.add(id, { candidate: false });
+    const page = new Page(id, this.wrapFactory(this.#factoryOf(id), id), user);
+    this.pages.set(id, page);
+    if (isSubscribed) page.notes.subscribe(() => undefined);
+    return page;
+  }
+
+  /** Opens pages one after another, so that the first one leads. */
+  async addReady(count: number): Promise<Page[]> {
+    const pages: Page[] = [];
+    while (pages.length < count) {
+      const page = this.add();
+      pages.push(page);
+      await this.sim.runUntil(() => page.snapshot.status === 'ready');
+    }
+    return pages;
+  }
+
+  end(page: Page, { isCrash = false } = {}): void {
+    this.pages.delete(page.id);
+    this.disk.onTabEnd(page.id, { isCrash });
+    for (const node of this.#nodesOf(page)) this.sim.crash(node);
+    this.network.drop(page.id);
+  }
+
+  suspend(page: Page, how: 'pause' | 'freeze' | 'resume'): void {
+    for (const node of this.#nodesOf(page)) this.sim[how](node);
+  }
+
+  goOffline(): void {
+    this.network.state = 'down';
+    this.network.drop();
+  }
+
+  goOnline({ hasEvent = true } = {}): void {
+    this.network.state = 'up';
+    if (hasEvent) this.#events.dispatchEvent(new Event('online'));
+  }
+
+  async clearSiteData(): Promise<void> {
+    this.disk.clear();
+    await this.sim.run(5);
+    runAs('', reportSiteDataCleared);
+  }
+
+  /** Runs the simulation until the promise has settled. */
+  async settle<Result>(promise: Promise<Result>): Promise<Result> {
+    let isSettled = false;
+    promise.finally(() => (isSettled = true)).catch(() => undefined);
+    await this.sim.runUntil(() => isSettled);
+    return promise;
+  }
+
+  get leader(): Page | undefined {
+    const leads = (node) => this.sim.node(node).leadership.isSelf;
+    return this.awake.find((page) => this.#nodesOf(page).some(leads));
+  }
+
+  get awake(): Page[] {
+    const { awake } = this.sim;
+    return [...this.pages.values()].filter(({ id }) => awake.includes(id));
+  }
+
+  #nodesOf({ nodes }: Page): string[] {
+    const { running } = this.sim;
+    return nodes.filter((node) => running.includes(node));
+  }
+
+  #join(tab: string) {
+    const page = this.pages.get(tab);
+    // The page has ended, so it gets no further.
+    if (!page) return new Promise<never>(() => undefined);
+
+    const id = `${tab}.${page.nodes.length}`;
+    page.nodes.push(id);
+    const node = this.sim.add(id);
+    ownAs(tab, node);
+    // After a clearing of site data, a resource leaves through the engine, and then sets a timer to
+    // rejoin, which must be this tab's.
+    const leave = node.engine.leave.bind(node.engine);
+    node.engine.leave = () => {
+      node.engine.leave = leave;
+      continueAs(tab);
+      return node.leave();
+    };
+    return node;
+  }
+
+  #inPage(tab: string, act: () => void): void {
+    if (!this.pages.has(tab)) return;
+    void this.sim.sleep(0, { node: tab }).then(() => runAs(tab, act));
+  }
+
+  #factoryOf(tab: string): DocumentsFactory {
+    const browser = this;
+    class Socket extends this.network.WebSocket {
+      constructor(url: string) {
+        super(`${url}&login=${browser.login}`);
+      }
+    }
+
+    const factory = this.server.factory(Socket as typeof WebSocket, (provider) => {
+      const destroy = provider.destroy.bind(provider);
+      this.providers.add(provider);
+      provider.destroy = () => this.providers.delete(provider) && destroy();
+    });
+    return (context) => {
+      const create = runAs(tab, () => factory(context));
+      return (name, doc) => runAs(tab, () => create(name, doc));
+    };
+  }
+}
+
+export const textOf = ({ doc }: OpenDocument): string => doc.getText().toString();
