@@ -33,7 +33,13 @@ export class SharedDocument {
   #sockets = new Map();
   #bytes = 0;
 
-  constructor() {
+  /** @param {string} sample */
+  constructor(sample) {
+    // Every run writes the sample under the same client ID, so Yjs sees one edit however often the
+    // server restarts, and a sample that has been deleted stays deleted.
+    this.#doc.clientID = 0;
+    this.#doc.getText('text').insert(0, sample);
+
     // The server has no cursor of its own.
     this.#awareness.setLocalState(null);
     this.#awareness.on('update', this.#onAwarenessUpdate.bind(this));

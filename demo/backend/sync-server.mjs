@@ -1,9 +1,11 @@
 // The editor's server: an ordinary y-websocket server that knows nothing about Doyen.
 //
-//   WebSocket /sync/NAME   syncs the document
-//   GET       /sync/NAME   counts its sockets and characters
-//   POST      /sync/NAME   restarts, for this document only
-import { MAX_DOCUMENT_BYTES, SharedDocument } from './shared-document.mjs';
+//   WebSocket /sync/USER/NOTE   syncs a note
+//   GET       /sync/USER        counts the user's sockets, and each note's characters
+//   POST      /sync/USER        restarts, for this user only
+import { Notebook } from './notebook.mjs';
+import { SAMPLES } from './samples.mjs';
+import { MAX_DOCUMENT_BYTES } from './shared-document.mjs';
 
 /** @import { Backend, Reply, ServerSocket } from './backend.d.ts' */
 
@@ -13,22 +15,22 @@ export const SYNC_LIMITS = {
   maxBufferedBytes: 2 * MAX_DOCUMENT_BYTES,
 };
 
-/** Accepts the same names as `nameIn()` in src/address.ts. */
-const PATH = /^\/sync\/([\w.-]{1,64})$/;
-/** At the limit, the oldest idle document is evicted. */
-const MAX_DOCUMENTS = 32;
+/** Accepts the same users as `nameIn()` in src/address.ts. */
+const PATH = /^\/sync\/([\w.-]{1,64})(?:\/(\w+))?$/;
+/** At the limit, the oldest idle notebook is evicted. */
+const MAX_NOTEBOOKS = 32;
 const RESTART_MS = 2_000;
 
 /**
- * Serves documents from memory. Stopping the server discards them.
+ * Serves notes from memory. Stopping the server discards them.
  * @implements {Backend}
  */
 export class SyncServer {
   path = '/sync/';
   #isStarted = true;
-  /** @type {Map<string, SharedDocument>} */
-  #documents = new Map();
-  /** @type {Map<string, ReturnType<typeof setTimeout>>} The documents whose server is down. */
+  /** @type {Map<string, Notebook>} */
+  #notebooks = new Map();
+  /** @type {Map<string, ReturnType<typeof setTimeout>>} The users whose server is down. */
   #restartTimers = new Map();
 
   /**
@@ -37,25 +39,24 @@ export class SyncServer {
    * @returns {Reply}
    */
   respond(method, url) {
-    const name = nameIn(url);
-    if (!name) return [404];
-    if (!this.#isStarted) return [503];
+    const { user, note } = addressIn(url);
+    if (!user || note) return [404];
+    if (!this.#isStarted || !this.#hasRoomFor(user)) return [503];
 
-    if (method === 'POST') this.#restart(name);
+    if (method === 'POST') this.#restart(user);
 
-    const isRestarting = this.#restartTimers.has(name);
-    const characters = this.#documents.get(name)?.characters ?? 0;
-    return [200, { isRestarting, sockets: this.sockets(name), characters }];
+    const isRestarting = this.#restartTimers.has(user);
+    const { sockets, characters, version } = this.#notebookOf(user);
+    return [200, { isRestarting, sockets, characters, version }];
   }
 
   /** @param {URL} url */
   refusalOf(url) {
-    const name = nameIn(url);
-    if (!name) return 404;
-    if (!this.#isStarted || this.#restartTimers.has(name)) return 503;
+    const { user, note } = addressIn(url);
+    if (!Object.hasOwn(SAMPLES, note)) return 404;
+    if (!this.#isStarted || this.#restartTimers.has(user)) return 503;
 
-    const hasRoom = this.#documents.size < MAX_DOCUMENTS || this.#oldestIdle !== undefined;
-    return hasRoom || this.#documents.has(name) ? undefined : 503;
+    return this.#hasRoomFor(user) ? undefined : 503;
   }
 
   /**
@@ -63,65 +64,76 @@ export class SyncServer {
    * @param {URL} url
    */
   open(socket, url) {
-    const name = nameIn(url);
-    const document = this.#documents.get(name) ?? this.#create(name);
-    return document.open(socket);
+    const { user, note } = addressIn(url);
+    return this.#notebookOf(user).notes.get(note)?.open(socket) ?? {};
   }
 
   /**
-   * Returns the number of a document's open or closing sockets.
-   * @param {string} name
+   * Returns the number of a user's open or closing sockets.
+   * @param {string} user
    */
-  sockets(name) {
-    return this.#documents.get(name)?.sockets ?? 0;
+  sockets(user) {
+    return this.#notebooks.get(user)?.sockets ?? 0;
   }
 
   /** Stops abruptly, as if the process had died. */
   stop() {
     this.#isStarted = false;
     for (const timer of this.#restartTimers.values()) clearTimeout(timer);
-    for (const name of this.#documents.keys()) this.#discard(name);
+    for (const user of this.#notebooks.keys()) this.#discard(user);
   }
 
   /**
-   * Does to one document what a crash would: drops its sockets, forgets its text, and refuses
+   * Does to one user what a crash would: drops their sockets, forgets their edits, and refuses
    * connections for a while.
-   * @param {string} name
+   * @param {string} user
    */
-  #restart(name) {
-    if (this.#restartTimers.has(name)) return;
+  #restart(user) {
+    if (this.#restartTimers.has(user)) return;
 
-    const timer = setTimeout(() => this.#restartTimers.delete(name), RESTART_MS);
-    this.#restartTimers.set(name, timer);
-    this.#discard(name);
+    const timer = setTimeout(() => this.#restartTimers.delete(user), RESTART_MS);
+    this.#restartTimers.set(user, timer);
+    this.#discard(user);
   }
 
-  /** @param {string} name */
-  #create(name) {
+  /** @param {string} user */
+  #hasRoomFor(user) {
+    const isFull = this.#notebooks.size >= MAX_NOTEBOOKS && this.#oldestIdle === undefined;
+    return !isFull || this.#notebooks.has(user);
+  }
+
+  /** @param {string} user */
+  #notebookOf(user) {
+    return this.#notebooks.get(user) ?? this.#create(user);
+  }
+
+  /** @param {string} user */
+  #create(user) {
     const idle = this.#oldestIdle;
-    if (idle && this.#documents.size >= MAX_DOCUMENTS) this.#discard(idle);
+    if (idle && this.#notebooks.size >= MAX_NOTEBOOKS) this.#discard(idle);
 
-    const document = new SharedDocument();
-    this.#documents.set(name, document);
-    return document;
+    const notebook = new Notebook();
+    this.#notebooks.set(user, notebook);
+    return notebook;
   }
 
-  /** @param {string} name */
-  #discard(name) {
-    this.#documents.get(name)?.close();
-    this.#documents.delete(name);
+  /** @param {string} user */
+  #discard(user) {
+    this.#notebooks.get(user)?.close();
+    this.#notebooks.delete(user);
   }
 
-  /** The name of the oldest document that has no sockets. */
+  /** The user of the oldest notebook that has no sockets. */
   get #oldestIdle() {
-    return [...this.#documents.keys()].find((name) => this.sockets(name) === 0);
+    return [...this.#notebooks.keys()].find((user) => this.sockets(user) === 0);
   }
 }
 
 /**
- * Returns the document's name, or an empty string if it is invalid.
+ * Returns empty strings for what is missing or invalid.
  * @param {URL} url
  */
-function nameIn({ pathname }) {
-  return PATH.exec(pathname)?.[1] ?? '';
+function addressIn({ pathname }) {
+  const [, user = '', note = ''] = PATH.exec(pathname) ?? [];
+  return { user, note };
 }

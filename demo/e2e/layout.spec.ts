@@ -42,7 +42,13 @@ const PAGES: Record<string, (page: Page) => Promise<unknown>> = {
     await click(page, 'Start voting');
     await page.getByRole('alert').evaluate((alert, text) => alert.append(text), LONG + LONG);
   },
-  'editor.html': (page) => expect(page.locator('#headline')).toContainText('holds the socket'),
+  'editor.html': async (page) => {
+    await expect(page.locator('#headline')).toContainText('holds the socket');
+    await click(page, 'Go offline');
+    await page.locator('iframe').first().contentFrame().getByRole('textbox').press('x');
+    await page.getByRole('button', { name: 'Close Picnic' }).last().click();
+    await expect(page.locator('#headline')).toContainText('not uploaded');
+  },
   'database.html': async (page) => {
     await click(page, 'Add a row');
     await page.setViewportSize({ width: 320, height: 640 });

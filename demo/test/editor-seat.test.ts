@@ -4,8 +4,8 @@ import { freeSeat } from '../src/editor/seat.ts';
 
 test('an editor gives up its seat to an older one, but not to its own closed predecessor', () => {
   const members = [
-    { id: 'old', startedAt: 1, meta: 0 },
-    { id: 'new', startedAt: 2, meta: 0 },
+    { id: 'old', startedAt: 1, meta: { seat: 0 } },
+    { id: 'new', startedAt: 2, meta: { seat: 0 } },
   ];
   const node = { id: 'new', members } as unknown as DoyenNode;
 

@@ -6,10 +6,12 @@ import { type ClientOptions, WebSocket } from 'ws';
 import { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
 import { NodeAdapter } from '../backend/node-adapter.mjs';
+import { SAMPLES } from '../backend/samples.mjs';
 import { SYNC_LIMITS, SyncServer } from '../backend/sync-server.mjs';
 
-/** The server's document limit. */
-const DOCUMENTS = 32;
+/** The server's limit of notebooks. */
+const USERS = 32;
+const SAMPLE_LENGTHS = { Picnic: SAMPLES.Picnic.length, Books: SAMPLES.Books.length, Ideas: 0 };
 
 let http: Server;
 let sync: SyncServer;
@@ -32,17 +34,23 @@ afterEach(async () => {
 
 const host = (): string => `127.0.0.1:${(http.address() as AddressInfo).port}`;
 
-test('counts sockets per document', async () => {
+test('counts sockets per user', async () => {
   await Promise.all([open('a'), open('a'), open('b')]);
   for (const [name, sockets] of Object.entries({ a: 2, b: 1, c: 0 })) {
     const answer = await fetch(`http://${host()}/sync/${name}`);
-    expect(await answer.json()).toEqual({ sockets, characters: 0, isRestarting: false });
+    expect(await answer.json()).toEqual({
+      sockets,
+      characters: SAMPLE_LENGTHS,
+      isRestarting: false,
+      version: expect.any(String),
+    });
   }
 });
 
 test('rejects cross-origin sockets and unknown paths', async () => {
   await expect(open('a', { origin: 'http://elsewhere.example' })).rejects.toThrow('403');
   expect((await fetch(`http://${host()}/sync/${'n'.repeat(65)}`)).status).toBe(404);
+  await expect(open('a', {}, 'constructor')).rejects.toThrow('404');
 });
 
 test('an oversized document is closed permanently', async () => {
@@ -60,8 +68,8 @@ test('an oversized document is closed permanently', async () => {
   expect(sync.sockets('b')).toBe(0);
 });
 
-test('the oldest idle document is evicted to make room', async () => {
-  for (let at = 0; at < DOCUMENTS; at += 1) await open(`d${at}`);
+test('the oldest idle notebook is evicted to make room', async () => {
+  for (let at = 0; at < USERS; at += 1) await open(`d${at}`);
   await expect(open('more')).rejects.toThrow('503');
   const idle = await open('d3');
   expect(sync.sockets('d3')).toBe(2);
@@ -79,28 +87,30 @@ test('a stopped server closes its sockets and responds with 503', async () => {
   await expect(open('a')).rejects.toThrow('503');
 });
 
-test('a restart drops, forgets and refuses one document, and leaves the others alone', async () => {
+test('a restart drops, forgets and refuses one user, and leaves the others alone', async () => {
   const ask = async (name: string, init?: RequestInit) =>
     (await fetch(`http://${host()}/sync/${name}`, init)).json();
-  const running = { isRestarting: false, sockets: 1, characters: 3 };
+  const running = { isRestarting: false, sockets: 1, characters: { Ideas: 3 } };
+  const { version } = await ask('a');
 
   const doc = new Y.Doc();
   doc.getText('text').insert(0, 'abc');
   const [a, b] = await Promise.all([open('a'), open('b')]);
   for (const socket of [a, b]) socket.send(updateMessage(Y.encodeStateAsUpdate(doc)));
-  await expect.poll(() => Promise.all([ask('a'), ask('b')])).toEqual([running, running]);
+  await expect.poll(() => Promise.all([ask('a'), ask('b')])).toMatchObject([running, running]);
 
   const closed = closeCode(a);
   expect(await ask('a', { method: 'POST' })).toEqual({
     isRestarting: true,
     sockets: 0,
-    characters: 0,
+    characters: SAMPLE_LENGTHS,
+    version: expect.not.stringMatching(version),
   });
   await expect(open('a')).rejects.toThrow('503');
   expect(await closed).toBe(1006);
 
   await ask('b', { method: 'POST', headers: { origin: 'http://elsewhere.example' } });
-  expect(await ask('b')).toEqual(running);
+  expect(await ask('b')).toMatchObject(running);
 });
 
 test('providers exchange text and cursors, and a lost socket takes its cursor with it', async () => {
@@ -163,8 +173,8 @@ test('a socket that stops answering pings is dropped', async () => {
   await expect.poll(() => sync.sockets('a')).toBe(1);
 });
 
-function connect(document: string): WebsocketProvider {
-  const provider = new WebsocketProvider(`ws://${host()}/sync`, document, new Y.Doc(), {
+function connect(user: string): WebsocketProvider {
+  const provider = new WebsocketProvider(`ws://${host()}/sync/${user}`, 'Ideas', new Y.Doc(), {
     WebSocketPolyfill: WebSocket as unknown as typeof globalThis.WebSocket,
     disableBc: true,
   });
@@ -175,16 +185,16 @@ function connect(document: string): WebsocketProvider {
   return provider;
 }
 
-/** Sockets by document name. */
+/** Sockets by user. */
 const opened = new Map<string, WebSocket[]>();
 
-async function open(document: string, options: ClientOptions = {}): Promise<WebSocket> {
-  const socket = new WebSocket(`ws://${host()}/sync/${document}`, options);
+async function open(user: string, options: ClientOptions = {}, note = 'Ideas'): Promise<WebSocket> {
+  const socket = new WebSocket(`ws://${host()}/sync/${user}/${note}`, options);
   await new Promise((resolve, reject) => {
     socket.once('open', resolve);
     socket.once('error', reject);
   });
-  opened.set(document, [...(opened.get(document) ?? []), socket]);
+  opened.set(user, [...(opened.get(user) ?? []), socket]);
   return socket;
 }
 

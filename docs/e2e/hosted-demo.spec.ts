@@ -182,6 +182,25 @@ test('Editor loses no text through both of its faults', async ({ page }) => {
   await expect(textOf(page, 'Leo')).toContainText('one');
 });
 
+test('Editor uploads a note that was edited offline and closed', async ({ page }) => {
+  await page.goto('demo/editor.html');
+  await typeAndSync(page, 'one');
+  const stored = String(await page.locator('#stored').textContent());
+
+  await click(page, 'Go offline');
+  await expect(page.locator('#socket-count')).toHaveText('0');
+  await textOf(page, 'Ada').pressSequentially('two');
+  for (const pane of await page.locator('.window').all()) {
+    await pane.getByRole('button', { name: 'Close Picnic' }).click();
+  }
+  await expect(page.getByRole('status')).toContainText('Now go online');
+  await expect(page.locator('#stored')).toHaveText(stored);
+
+  await click(page, 'Go online');
+  await expect(page.getByRole('status')).toContainText('Ada uploaded Picnic.');
+  await expect(page.locator('#stored')).not.toHaveText(stored);
+});
+
 test('Database inserts each row once while its leader is killed', async ({ page }) => {
   await page.goto('demo/database.html');
   await click(page, 'Insert 200 rows, kill the leader');
@@ -275,12 +294,13 @@ function textOf(page: Page, name: string) {
 
 /** Types in one editor, and waits until the other editor and the server have the text. */
 async function typeAndSync(page: Page, word: string): Promise<void> {
+  await expect(textOf(page, 'Ada')).toContainText('Picnic list');
   await textOf(page, 'Ada').pressSequentially(` ${word} `);
   await expect(textOf(page, 'Leo')).toContainText(word);
 
   await expect(async () => {
-    const length = await page.evaluate(() => doyenText.editors[0]?.view.state.doc.length);
+    const length = await page.evaluate(() => doyenText.editors[0]?.view?.state.doc.length);
     const shown = await page.locator('#socket-count, #stored').allTextContents();
-    expect(shown).toEqual(['1', `${length} characters`]);
+    expect(shown).toEqual(['1', expect.stringMatching(`^Picnic\\s${length} `)]);
   }).toPass({ timeout: 30_000, intervals: [100] });
 }

@@ -1,24 +1,26 @@
-import { combine, join } from '@doyen/core';
-import { broadcastChannel } from '@doyen/core/transport';
-import { webrtc } from '@doyen/webrtc';
-import { guardListeners, sharedSocket } from '@doyen/yjs';
+import { sharedDocuments } from '@doyen/yjs';
 import { WebsocketProvider } from 'y-websocket';
-import type { Doc } from 'yjs';
-import { hasWebRtc, signaling } from './network.ts';
+import { crown } from './crown.ts';
 
-export async function connect(room: string, doc: Doc) {
-  // Elect a leader among tabs, and across browsers.
-  const secret = 'none'; // anyone may edit this demo's text
-  const transport = hasWebRtc
-    ? combine(broadcastChannel(), webrtc({ signaling, secret }))
-    : broadcastChannel();
-  const node = await join({ cluster: `text/${room}`, transport });
+const notesOf = sharedDocuments('notes', ({ user, signal }) => {
+  // This runs only in the leading tab.
+  crown.wearUntil(signal); // only for this page's drawing
+  const url = `/sync/${user}`;
+  // Called for each note that is open, or has something to sync.
+  return (name, doc) => {
+    return new WebsocketProvider(url, name, doc, { disableBc: true });
+  };
+});
 
-  const provider = new WebsocketProvider('/sync', room, doc, {
-    WebSocketPolyfill: sharedSocket('y-websocket', { node }),
-    disableBc: true, // so that this demo syncs only by socket
-  });
-  guardListeners(doc, provider.awareness);
-
-  return { node, provider };
+export function connect(user: string, redraw: () => void) {
+  const notes = notesOf(user);
+  notes.subscribe(redraw);
+  return {
+    // Returns { doc, awareness }. doc.destroy() closes the note.
+    open: notes.open,
+    // Returns { notUploaded, statusOf }, for closed notes too.
+    getSnapshot: notes.getSnapshot,
+    // Downloads the notes, so that they also open offline.
+    keepOffline: notes.keepOffline,
+  };
 }

@@ -1,6 +1,6 @@
 import { site } from '#site';
 import { nameIn } from '../address.ts';
-import { networkProblem } from '../network-probe.ts';
+import { ignoreDoubleClicks } from '../view/double-click.ts';
 import { Drawing } from '../view/drawing.ts';
 import { byId, setText } from '../view/element.ts';
 import { explain } from '../view/explain.ts';
@@ -24,13 +24,15 @@ try {
   setText(byId('detail'), explain(error));
 }
 
-function start(room: string): void {
+function start(user: string): void {
   const drawing = new Drawing(() => drawStage(pair));
-  const pair = new Pair(room, () => drawing.soon());
+  const pair = new Pair(user, () => drawing.soon());
   globalThis.doyenText = pair;
   drawing.now();
   nameLinks();
+  ignoreDoubleClicks();
 
+  byId('offline').addEventListener('click', () => pair.network.toggle());
   byId('close').addEventListener('click', () => pair.closeLeader());
   byId('restart').addEventListener('click', () => pair.restartServer());
   byId('faults').addEventListener('click', () => drawing.now());
@@ -38,5 +40,4 @@ function start(room: string): void {
   byId('faults').addEventListener('mousedown', (event) => event.preventDefault());
 
   void pair.open();
-  void networkProblem().then((problem) => setText(byId('problem'), problem ?? ''));
 }

@@ -1,51 +1,73 @@
 import { site } from '#site';
 import type { Pair } from './pair.ts';
-import { nameOfMember } from './seat.ts';
+import { holdingOf, nameOf } from './seat.ts';
 
-const KEEP_TYPING = 'Keep typing. Your edits merge when the socket is back.';
-/** A leader closes its old socket a second after it reconnects, and may reconnect twice. */
-const BRIEF_OVERLAP_MS = 4_000;
+type News = [headline: string, detail: string];
+
+const KEEP_TYPING = 'Keep typing. Your edits are uploaded when it is back.';
+const LIST = new Intl.ListFormat('en');
 
 /** Says what has just happened, and what to look at or try next. */
-export function newsOf(pair: Pair): [headline: string, detail: string] {
-  const { editors, incident, leader, server } = pair;
+export function newsOf(pair: Pair): News {
+  const { incident, leader, server, snapshot } = pair;
 
   if (server.status === 'unreachable') {
-    return ['The demo’s server is gone.', `${site.remedy} This page keeps your text.`];
+    return ['The demo’s server is gone.', `${site.remedy} This browser keeps your notes.`];
   }
   if (server.status === 'restarting') return ['The server is restarting…', KEEP_TYPING];
-  if (editors.some(({ provider }) => !provider.shouldConnect)) {
-    return ['The document is too large for this server.', 'Put another #name in the address.'];
+  if (!snapshot) return ['Starting…', ''];
+  if (pair.network.isOffline) return offlineNewsOf(pair, snapshot.notUploaded);
+
+  const { notUploaded, notDownloaded, refused } = snapshot;
+  if (refused.length > 0) {
+    return [`${subject(refused)} too large for this server.`, 'Put another #name in the address.'];
   }
-  if (!leader) return ['Electing a leader…', ''];
 
-  const name = nameOfMember(leader);
-  if (!pair.isConnected) return [`${name} is connecting…`, KEEP_TYPING];
+  const waiting = notUploaded.filter((note) => !pair.isOpen(note));
+  const hasWork = pair.hasOpenNote || notUploaded.length + notDownloaded.length > 0;
+  if (hasWork && !leader) return ['Electing a leader…', ''];
+  if (hasWork && leader?.sockets === 0) return [`${nameOf(leader)} is connecting…`, ''];
+  if (leader && waiting.length > 0) {
+    return [`${nameOf(leader)} is uploading ${LIST.format(waiting)}…`, ''];
+  }
 
-  const [headline, detail] = outcomeOf(incident, name);
-  if ((server.report?.sockets ?? 0) <= 1) return [headline, detail];
+  if (incident?.type === 'upload') {
+    const them = incident.notes.length === 1 ? 'it' : 'them';
+    return [
+      `${nameOf(incident.by)} uploaded ${LIST.format(incident.notes)}.`,
+      `No editor had ${them} open.`,
+    ];
+  }
+  if (!leader || !hasWork) {
+    return ['Every note is closed and uploaded.', 'That needs no socket. Open a note to go on.'];
+  }
 
-  const isSplit = pair.others.length === 0 && pair.overlapMs > BRIEF_OVERLAP_MS;
-  if (isSplit) return [headline, 'Browsers that cannot reach each other have one socket each.'];
-  return [headline, 'Sockets overlap briefly when an editor comes or goes.'];
-}
-
-function outcomeOf(incident: Pair['incident'], leader: string): [string, string] {
+  const name = nameOf(leader);
   switch (incident?.type) {
     case 'restart':
       return [
-        `The server restarted. ${leader} reconnected.`,
-        'It came back empty, and the editors restored the text.',
+        `The server restarted. ${name} reconnected.`,
+        'It forgot your edits, so the leader sends them again.',
       ];
     case 'failover':
-      return [
-        `${leader} took over from ${nameOfMember(incident.from)}.`,
-        'The socket moved, and typing goes on.',
-      ];
+      return [`${name} took over from ${nameOf(incident.from)}.`, 'Syncing goes on from there.'];
     default:
-      return [
-        `${leader} leads, and holds the socket.`,
-        'Type in either editor, then try to break it.',
-      ];
+      return [`${name} leads, and ${holdingOf(leader)}.`, 'Go offline, then edit a note.'];
   }
+}
+
+/** Leads the visitor through the story, one step at a time. */
+function offlineNewsOf(pair: Pair, notUploaded: readonly string[]): News {
+  if (notUploaded.length === 0) {
+    return ['You are offline.', 'Edit a note. The editors still see each other’s edits.'];
+  }
+
+  const headline = `Offline. ${subject(notUploaded)} not uploaded.`;
+  const open = notUploaded.filter((note) => pair.isOpen(note));
+  if (open.length > 0) return [headline, `Now close ${LIST.format(open)} in every editor.`];
+  return [headline, 'Now go online, and watch the server’s count.'];
+}
+
+function subject(notes: readonly string[]): string {
+  return `${LIST.format(notes)} ${notes.length === 1 ? 'is' : 'are'}`;
 }

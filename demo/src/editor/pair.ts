@@ -1,39 +1,67 @@
-import type { Member } from '@doyen/core';
+import type { DocumentsSnapshot } from '@doyen/yjs';
 import { ServerMonitor } from '../server-monitor.ts';
-import type { Editor } from './frame.ts';
+import type { Editor } from './editor.ts';
+import { OfflineSwitch } from './offline-switch.ts';
 import { Pane } from './pane.ts';
+import { type Presence, presenceOf } from './seat.ts';
+
+/** An editor in any of this browser's tabs. */
+export type Peer = Presence & { readonly id: string };
+
+type Incident =
+  | { readonly type: 'restart' }
+  | { readonly type: 'failover'; readonly from: Peer }
+  | { readonly type: 'upload'; readonly by: Peer; readonly notes: readonly string[] };
+
+interface ServerReport {
+  readonly sockets: number;
+  readonly characters: Readonly<Record<string, number>>;
+  readonly version: string;
+}
 
 /** The page's two editors and their server, with the faults that the buttons inject. */
 export class Pair {
   readonly panes: readonly Pane[];
-  readonly server: ServerMonitor<{ sockets: number; characters: number }>;
-  /** The latest fault. */
-  incident: { type: 'restart' } | { type: 'failover'; from: Member } | null = null;
+  readonly network: OfflineSwitch;
+  readonly server: ServerMonitor<ServerReport>;
+  /** The latest fault, or upload of closed notes. */
+  incident: Incident | null = null;
   /** Includes closed editors, which stay in the roster until their exit is noticed. */
   readonly #ownIds = new Set<string>();
-  #lastLeader: Member | undefined;
-  #overlapSince: number | null = null;
+  #lastLeader: Peer | undefined;
+  /** The notes that were closed during an outage, and have stayed closed and not uploaded. */
+  #waiting: readonly string[] = [];
 
-  constructor(room: string, draw: () => void) {
+  constructor(user: string, draw: () => void) {
     const onChange = () => {
-      this.#noteIncident();
-      this.#noteOverlap();
+      this.#noteFault();
+      this.#noteUpload();
       draw();
     };
 
-    const path = `/sync/${room}`;
-    this.server = new ServerMonitor({ status: path, restart: path }, onChange);
+    this.network = new OfflineSwitch(user, () => {
+      this.incident = null;
+      onChange();
+    });
+
+    const path = `/sync/${user}`;
+    this.server = new ServerMonitor({ status: path, restart: path }, () => {
+      this.#keepOffline();
+      onChange();
+    });
 
     this.panes = [0, 1].map((side) => {
-      const onOpen = ({ node, onAskedToClose }: Editor) => {
+      const onOpen = (editor: Editor) => {
+        const { node } = editor;
         this.#ownIds.add(node.id);
-        onAskedToClose(() => {
+        editor.onAskedToClose(() => {
           // Let the node finish handling this message before its frame unloads.
           setTimeout(() => this.#close(node.id));
         });
+        this.#keepOffline();
         onChange();
       };
-      return new Pane(room, side, { onOpen, onChange });
+      return new Pane(user, side, { onOpen, onChange });
     });
   }
 
@@ -47,23 +75,31 @@ export class Pair {
     return this.panes.flatMap(({ editor }) => editor ?? []);
   }
 
-  get leader(): Member | undefined {
-    const node = this.#joined?.node;
-    return node?.members.find(({ id }) => id === node.leadership.current?.id);
+  /** The editor that runs the providers. There is none while no note needs one. */
+  get leader(): Peer | undefined {
+    return this.#peers.find(({ isLeader }) => isLeader);
   }
 
-  /** The editors in other tabs and browsers. */
-  get others(): Member[] {
-    return this.#joined?.node.members.filter(({ id }) => !this.#ownIds.has(id)) ?? [];
+  /** The editors in other tabs. */
+  get others(): Peer[] {
+    const members = this.editors[0]?.node.members ?? [];
+    return members.flatMap((member) => {
+      const presence = presenceOf(member);
+      return presence && !this.#ownIds.has(member.id) ? { ...presence, id: member.id } : [];
+    });
   }
 
-  get isConnected(): boolean {
-    return this.server.status === 'running' && this.editors.some(({ provider }) => provider.synced);
+  /** The notes' status, unless every editor is still starting. */
+  get snapshot(): DocumentsSnapshot | undefined {
+    return this.editors.map(({ snapshot }) => snapshot).find(({ status }) => status === 'ready');
   }
 
-  /** How long the server has had more than one socket. */
-  get overlapMs(): number {
-    return this.#overlapSince === null ? 0 : performance.now() - this.#overlapSince;
+  get hasOpenNote(): boolean {
+    return this.#peers.some(({ note }) => note !== null);
+  }
+
+  isOpen(name: string): boolean {
+    return this.#peers.some(({ note }) => note === name);
   }
 
   /** Requires both editors, or a double click would leave nothing to type in. */
@@ -80,16 +116,20 @@ export class Pair {
     if (!leader || !this.canCloseLeader) return;
 
     if (this.#ownIds.has(leader.id)) this.#close(leader.id);
-    else this.#joined?.askToClose(leader.id);
+    else this.editors[0]?.askToClose(leader.id);
   }
 
   restartServer(): void {
     if (this.canRestart) void this.server.restart();
   }
 
-  /** Skips an editor that has just opened, and does not know the cluster yet. */
-  get #joined(): Editor | undefined {
-    return this.editors.find(({ node }) => node.state === 'joined');
+  get #isServerReachable(): boolean {
+    return this.server.status === 'running' && !this.network.isOffline;
+  }
+
+  get #peers(): Peer[] {
+    const own = this.editors.map(({ node, presence }) => ({ ...presence, id: node.id }));
+    return [...own, ...this.others];
   }
 
   #close(id: string): void {
@@ -101,16 +141,17 @@ export class Pair {
 
     const hadFocus = pane.element.contains(document.activeElement);
     pane.close();
-    if (hadFocus) this.editors[0]?.view.focus();
+    if (hadFocus) this.editors[0]?.view?.focus();
   }
 
-  #noteOverlap(): void {
-    if ((this.server.report?.sockets ?? 0) > 1) this.#overlapSince ??= performance.now();
-    else this.#overlapSince = null;
+  /** The page can poll the server during an outage, but an app would learn no versions then. */
+  #keepOffline(): void {
+    const { report } = this.server;
+    if (report && this.#isServerReachable) this.editors[0]?.keepOffline(report.version);
   }
 
   /** Watches for the effects of faults, so that it also notices those that another tab caused. */
-  #noteIncident(): void {
+  #noteFault(): void {
     if (this.server.status === 'restarting') this.incident = { type: 'restart' };
 
     const { leader } = this;
@@ -119,5 +160,22 @@ export class Pair {
     this.#lastLeader = leader;
 
     if (previous && previous.id !== leader.id) this.incident = { type: 'failover', from: previous };
+  }
+
+  #noteUpload(): void {
+    const { snapshot, incident } = this;
+    if (!snapshot) return;
+
+    const closed = (notes: readonly string[]) => notes.filter((note) => !this.isOpen(note));
+    const uploaded = closed(this.#waiting).filter((note) => !snapshot.notUploaded.includes(note));
+    // A note that is closed while online may have sent its edits when it was still open.
+    this.#waiting = closed(snapshot.notUploaded).filter(
+      (note) => !this.#isServerReachable || this.#waiting.includes(note),
+    );
+    if (uploaded.length === 0 || !this.#lastLeader) return;
+
+    const earlier = incident?.type === 'upload' ? incident.notes : [];
+    const notes = [...new Set([...earlier, ...uploaded])];
+    this.incident = { type: 'upload', by: this.#lastLeader, notes };
   }
 }

@@ -23,8 +23,18 @@ export function userAt(seat: number): Record<'name' | 'color' | 'colorLight', st
   };
 }
 
-function seatOf({ meta }: Member): number | undefined {
-  return typeof meta === 'number' ? meta : undefined;
+/** What an editor tells the others about itself. */
+export interface Presence {
+  readonly seat: number;
+  /** The name of its open note. */
+  readonly note: string | null;
+  readonly isLeader: boolean;
+  readonly sockets: number;
+}
+
+/** A member that has only just joined has none yet. */
+export function presenceOf({ meta }: Member): Presence | undefined {
+  return (meta ?? undefined) as Presence | undefined;
 }
 
 /**
@@ -36,7 +46,7 @@ export function freeSeat(node: DoyenNode, wanted: number, formerIds: readonly st
     .filter(({ id }) => !formerIds.includes(id))
     .sort((a, b) => a.startedAt - b.startedAt);
   const rank = byAge.findIndex(({ id }) => id === node.id);
-  const taken = byAge.slice(0, Math.max(rank, 0)).map(seatOf);
+  const taken = byAge.slice(0, Math.max(rank, 0)).map((member) => presenceOf(member)?.seat);
 
   // Left editors have even seats and right ones have odd seats, so a page's two never compete.
   let seat = wanted;
@@ -44,7 +54,10 @@ export function freeSeat(node: DoyenNode, wanted: number, formerIds: readonly st
   return seat;
 }
 
-export function nameOfMember(member: Member): string {
-  const seat = seatOf(member);
-  return seat === undefined ? 'A newcomer' : userAt(seat).name;
+export function nameOf({ seat }: Presence): string {
+  return userAt(seat).name;
+}
+
+export function holdingOf({ sockets }: Presence): string {
+  return sockets === 1 ? 'holds the socket' : `holds ${sockets} sockets`;
 }

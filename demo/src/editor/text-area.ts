@@ -1,22 +1,17 @@
 import { defaultKeymap } from '@codemirror/commands';
 import { EditorState } from '@codemirror/state';
 import { Decoration, EditorView, keymap, placeholder } from '@codemirror/view';
+import type { OpenDocument } from '@doyen/yjs';
 import { yCollab, yUndoManagerKeymap } from 'y-codemirror.next';
-import type { WebsocketProvider } from 'y-websocket';
 import { createRelativePositionFromTypeIndex } from 'yjs';
 
-/** Fills the frame with a CodeMirror editor that is bound to the provider's document. */
-export function mountTextArea({ doc, awareness }: WebsocketProvider, cursor: number): EditorView {
+/** Fills the frame with a CodeMirror editor that is bound to the note. */
+export function mountTextArea({ doc, awareness }: OpenDocument): EditorView {
   const text = doc.getText('text');
-
-  // The binding would not publish a cursor until its editor had the focus.
-  const position = createRelativePositionFromTypeIndex(text, cursor);
-  awareness.setLocalStateField('cursor', { anchor: position, head: position });
 
   return new EditorView({
     parent: document.body,
     doc: text.toString(),
-    selection: { anchor: cursor },
     extensions: [
       yCollab(text, awareness),
       // By default, CodeMirror counts \r\n as one character. Yjs counts two, so edits would shift.
@@ -33,7 +28,15 @@ export function mountTextArea({ doc, awareness }: WebsocketProvider, cursor: num
       keymap.of([...yUndoManagerKeymap, ...defaultKeymap]),
       EditorView.lineWrapping,
       placeholder('Type here.'),
-      EditorView.contentAttributes.of({ 'aria-label': 'Document', tabindex: '0' }),
+      EditorView.contentAttributes.of({ 'aria-label': 'Note', tabindex: '0' }),
     ],
   });
+}
+
+export function placeCursor(view: EditorView, { doc, awareness }: OpenDocument, at: number): void {
+  view.dispatch({ selection: { anchor: at } });
+
+  // The binding would not publish a cursor until its editor had the focus.
+  const position = createRelativePositionFromTypeIndex(doc.getText('text'), at);
+  awareness.setLocalStateField('cursor', { anchor: position, head: position });
 }
