@@ -12,6 +12,10 @@ export type ServerKind = 'y-websocket' | 'hocuspocus-3' | 'hocuspocus-4';
 export interface Login {
   readonly cookie: string;
   readonly token: string;
+  /** The `user` parameter of the socket's URL. */
+  readonly user: string;
+  /** The document that the client asks for. */
+  readonly room: string;
 }
 
 /** A sync server on a free port, which also serves the test's pages. */
@@ -29,11 +33,13 @@ export class SyncServer {
   readonly #http = createServer();
   readonly #sockets = new WebSocketServer({ noServer: true });
   readonly #outsiders = new WeakSet<WebSocket>();
-  readonly #backend: Backend;
+  readonly #createBackend: () => Backend;
+  #backend: Backend;
 
   private constructor(kind: ServerKind, create: (server: SyncServer) => Backend) {
     this.kind = kind;
-    this.#backend = create(this);
+    this.#createBackend = () => create(this);
+    this.#backend = this.#createBackend();
   }
 
   static async start(kind: ServerKind, pages?: RequestListener): Promise<SyncServer> {
@@ -65,8 +71,28 @@ export class SyncServer {
     return [...this.#sockets.clients].filter((socket) => !this.#outsiders.has(socket));
   }
 
+  /** The documents that a client other than an outsider is connected to, sorted. */
+  get connectedRooms(): string[] {
+    const own = this.#backend.connections().filter(({ socket }) => !this.#outsiders.has(socket));
+    return [...new Set(own.map(({ room }) => room))].sort();
+  }
+
   document(room: string): Promise<Y.Doc> {
     return this.#backend.document(room);
+  }
+
+  /** Ends the connections to one document, as a server does when its permissions change. */
+  kick(room: string): void {
+    for (const connection of this.#backend.connections()) {
+      if (connection.room === room && !this.#outsiders.has(connection.socket)) connection.close();
+    }
+  }
+
+  /** Goes down, and loses every document. */
+  crash(): void {
+    this.goDown();
+    this.#backend.close();
+    this.#backend = this.#createBackend();
   }
 
   /** Drops every connection, and refuses new ones until `isDown` is cleared. */
@@ -105,6 +131,7 @@ export class SyncServer {
 interface Backend {
   serve(socket: WebSocket, request: IncomingMessage): void;
   document(room: string): Promise<Y.Doc>;
+  connections(): { room: string; socket: WebSocket; close(): void }[];
   close(): void;
 }
 
@@ -112,8 +139,12 @@ function yWebsocket(server: SyncServer): Backend {
   return {
     serve(socket, request) {
       const url = new URL(request.url ?? '', 'ws://host');
-      const token = url.searchParams.get('token') ?? '';
-      const verdict = server.judge({ cookie: request.headers.cookie ?? '', token });
+      const verdict = server.judge({
+        cookie: request.headers.cookie ?? '',
+        token: url.searchParams.get('token') ?? '',
+        user: url.searchParams.get('user') ?? '',
+        room: url.pathname.slice(1),
+      });
       if (verdict === 'deny') return socket.close(4401);
       const emit = socket.emit.bind(socket);
       // Sends text and unknown types back, and drops a viewer's edits.
@@ -128,6 +159,14 @@ function yWebsocket(server: SyncServer): Backend {
       setupWSConnection(socket as never, request as never);
     },
     document: async (room) => getYDoc(room) as unknown as Y.Doc,
+    connections: () =>
+      [...docs].flatMap(([room, { conns }]) =>
+        [...(conns.keys() as Iterable<WebSocket>)].map((socket) => ({
+          room,
+          socket,
+          close: () => socket.close(),
+        })),
+      ),
     close() {
       for (const doc of docs.values()) doc.destroy();
       docs.clear();
@@ -138,11 +177,18 @@ function yWebsocket(server: SyncServer): Backend {
 function hocuspocus(server: SyncServer, Version4: typeof Hocuspocus4 | false): Backend {
   const instance = new (Version4 ? (Version4 as unknown as typeof Hocuspocus) : Hocuspocus)({
     quiet: true,
-    async onAuthenticate({ token, requestHeaders, connectionConfig }) {
+    async onAuthenticate({
+      token,
+      documentName,
+      requestHeaders,
+      requestParameters,
+      connectionConfig,
+    }) {
       const { cookie = '' } = Version4
         ? Object.fromEntries(requestHeaders as never)
         : requestHeaders;
-      const verdict = server.judge({ cookie, token });
+      const user = requestParameters.get('user') ?? '';
+      const verdict = server.judge({ cookie, token, user, room: documentName });
       // Without a message, Hocuspocus logs nothing.
       if (verdict === 'deny') return Promise.reject({ reason: 'denied' });
       connectionConfig.readOnly = verdict === 'read';
@@ -167,6 +213,14 @@ function hocuspocus(server: SyncServer, Version4: typeof Hocuspocus4 | false): B
       kept.set(room, connection);
       return (await connection).document as Y.Doc;
     },
+    connections: () =>
+      [...instance.documents].flatMap(([room, document]) =>
+        document.getConnections().map((connection) => ({
+          room,
+          socket: connection.webSocket,
+          close: () => connection.close(),
+        })),
+      ),
     close() {
       for (const document of instance.documents.values()) document.destroy();
     },

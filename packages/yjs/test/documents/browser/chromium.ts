@@ -1,0 +1,30 @@
+import {
+  launchChromium,
+  type Tab,
+} from '../../../../../test-support/browsers/lifecycle-chromium.ts';
+import { type Browser, setUpHomes } from './home.ts';
+
+/** Like `setUpHomes()`. Without `needsVisibility`, tabs are cheaper, but cannot be frozen. */
+export function setUpChromiumHomes({ needsVisibility = false } = {}) {
+  return setUpHomes(() => launch(needsVisibility));
+}
+
+/** Tests share one profile on disk, because a launch takes as long as many of them. */
+async function launch(needsVisibility: boolean): Promise<Browser<Tab>> {
+  const chromium = await launchChromium({ throttleAfterS: 600, needsVisibility });
+  const first = await chromium.open('about:blank');
+  const tabs: Tab[] = [];
+  return {
+    async open(url) {
+      const tab = await chromium.open(url, first);
+      tabs.push(tab);
+      return tab;
+    },
+    async closeTabs() {
+      const open = tabs.splice(0).filter(({ page }) => !page.isClosed());
+      for (const tab of open) tab.resume();
+      await Promise.all(open.map((tab) => tab.close()));
+    },
+    close: () => chromium.close(),
+  };
+}
