@@ -215,7 +215,8 @@ it("keeps an old tab's edits out of the next user's account, until their author 
   expect(await rowsOf(bob)).toEqual(['Tools: Synced']);
   expect(server.textsOf('Ada')).toEqual([]);
   expect(await bob.evaluate(() => app.isAdmitted('Bob', 'Ada/list'))).toBe(false);
-  expect((await device.request.get(`${server.origin}/api/notes?user=Ada`)).status()).toBe(401);
+  await click(ada, 'Delete');
+  await poll(() => ada.textContent('main > [role=alert]')).toBe('Cannot delete the note now.');
 
   await click(bob, 'Log out');
   await bob.getByText('Log in as Ada').waitFor();
