@@ -13,6 +13,7 @@ import { Deployment } from './deployment.ts';
 const { outputFiles } = await build({
   entryPoints: [fileURLToPath(new URL('page.ts', import.meta.url))],
   bundle: true,
+  minify: true,
   write: false,
   format: 'esm',
   jsx: 'automatic',
@@ -129,7 +130,10 @@ it('shows edits and carets in two tabs, also offline, and uploads a closed note'
   await goOnline(device);
   await poll(() => server.textsOf('Ada')).toEqual(['Fly', 'Milk, eggs']);
   await poll(() => rowsOf(second)).toEqual(['Groceries: Synced', 'Ideas: Synced']);
-  expect(await second.textContent('[role=status]')).toBe('');
+  await poll(() => second.textContent('[role=status]')).toBe('');
+  await poll(() => second.evaluate(() => app.notesOf('Ada').getSnapshot().notDownloaded)).toEqual(
+    [],
+  );
 });
 
 it('keeps an unopened note offline, and drops it once another device has deleted it', async () => {
