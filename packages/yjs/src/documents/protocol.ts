@@ -45,6 +45,7 @@ export type DocumentNotice =
   /** Answers `open` with what the tab lacks, and a Yjs snapshot of what the leader has. */
   | {
       readonly type: 'opened';
+      readonly generation: number;
       readonly update: Uint8Array;
       readonly snapshot: Uint8Array;
       readonly isEdit: boolean;
@@ -64,6 +65,8 @@ export type Notice =
 export interface Progress {
   readonly notUploaded: readonly string[];
   readonly notDownloaded: readonly string[];
+  /** The documents whose edits the leader is writing, or has failed to write. */
+  readonly notStored: readonly string[];
   readonly refused: readonly string[];
   /** The open documents that have synced on a connection that still works. */
   readonly connected: readonly string[];

@@ -31,6 +31,8 @@ export class Page {
   readonly notes: SharedDocuments;
   /** The simulator's nodes: one for the page's timers, and one for each time that it has joined. */
   readonly nodes: string[];
+  /** Keeps the page from reacting to what the other pages, or the next test's, do. */
+  readonly unload: () => void;
   readonly openedAt = performance.now();
   readonly documents = new Map<OpenDocument, string>();
 
@@ -41,7 +43,8 @@ export class Page {
     registry.clear();
     const notes = runAs(id, () => sharedDocuments('notes', factory)(user));
     const [family] = registry.values();
-    onTestFinished(() => family.reset());
+    this.unload = () => runAs(id, () => family.reset());
+    onTestFinished(this.unload);
     // The engine calls a resource's factory outside of any tab's context.
     const { definition } = family;
     const lead = definition.factory;
@@ -160,6 +163,7 @@ export class SimulatedBrowser {
     this.disk.onTabEnd(page.id, { isCrash });
     for (const node of this.#nodesOf(page)) this.sim.crash(node);
     this.network.drop(page.id);
+    page.unload();
   }
 
   suspend(page: Page, how: 'pause' | 'freeze' | 'resume'): void {

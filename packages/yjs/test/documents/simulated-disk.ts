@@ -9,6 +9,8 @@ export class SimulatedDisk {
   readonly databases = new Map<string, Map<string, Table>>();
   /** A full disk rejects every transaction that has a `put()`. */
   isFull = false;
+  /** A nearly full one rejects only a transaction with a larger value than this. */
+  roomBytes = Infinity;
   isUnreadable = false;
   /** How many rows have been written or read. */
   rowCount = 0;
@@ -96,7 +98,7 @@ export class SimulatedDisk {
   #transaction(connection, tables: Map<string, Table>) {
     if (!this.#connections.has(connection)) throw new DOMException('', 'InvalidStateError');
     const steps: (() => void)[] = [];
-    let hasPut = false;
+    let isOverQuota = false;
     const request = (run: () => unknown) => {
       const result = { readyState: 'done', error: null, result: undefined as unknown };
       steps.push(() => (result.result = structuredClone(run())));
@@ -127,7 +129,7 @@ export class SimulatedDisk {
             }),
           put: (value, key) => {
             const row = structuredClone({ key, value });
-            hasPut = true;
+            isOverQuota ||= this.isFull || value.length > this.roomBytes;
             this.rowCount += 1;
             return request(() => void table.set(idOf(key), row));
           },
@@ -136,7 +138,7 @@ export class SimulatedDisk {
       commit: async () => {
         await this.#sim.sleep(DISK_MS);
         if (this.#crashed.has(connection.tab)) return;
-        if (hasPut && this.isFull) transaction.error = new DOMException('', 'QuotaExceededError');
+        if (isOverQuota) transaction.error = new DOMException('', 'QuotaExceededError');
         else if (this.isUnreadable) transaction.error = new DOMException('', 'UnknownError');
         else for (const step of steps) step();
         this.#emit(connection.tab, () =>

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import * as Y from 'yjs';
 import { runAs } from '../virtual-platform.ts';
 import { SimulatedBrowser, textOf } from './simulated-browser.ts';
@@ -182,6 +182,26 @@ it('Y71a: an edit that builds on what a crashed leader never stored is uploaded'
   await sim.runUntil(() => server.text('a') === 'one two');
 });
 
+it('Y71a: so is that of a closed document, whose own row has fit on the disk', async () => {
+  const browser = new SimulatedBrowser();
+  const { sim, disk, server } = browser;
+  browser.goOffline();
+  const [leader, other] = await browser.addReady(2);
+  const [first, second] = [leader.open('a'), other.open('a')];
+  await sim.run(1000);
+
+  disk.roomBytes = 100;
+  leader.write(first, 'x'.repeat(200));
+  await sim.run(100);
+  other.write(second, 'two');
+  other.close(second);
+  await sim.run(1000);
+  browser.end(leader, { isCrash: true });
+
+  browser.goOnline();
+  await sim.runUntil(() => server.text('a').endsWith('xtwo'));
+});
+
 it('Y71a: the leader finds the edit of a tab that never reached it', async () => {
   const browser = new SimulatedBrowser();
   await browser.addReady(1);
@@ -358,6 +378,48 @@ it.each([false, true])('Y79: remove() closes every tab (full disk: %s)', async (
   browser.goOnline();
   page.jot('a', 'again');
   await browser.sim.runUntil(() => browser.server.text('a') === 'again');
+});
+
+it('Y79: a document can be opened and edited while its removal is still running', async () => {
+  const browser = new SimulatedBrowser();
+  browser.goOffline();
+  const [page] = await browser.addReady(1);
+  page.write(page.open('a'), 'old');
+  await browser.sim.run(500);
+
+  void page.notes.remove('a');
+  const document = page.open('a');
+  page.write(document, 'new');
+  await browser.sim.run(500);
+  expect([textOf(document), page.documents.size]).toEqual(['new', 1]);
+  browser.end(page);
+  browser.add();
+  browser.goOnline();
+  await browser.sim.runUntil(() => browser.server.text('a') === 'new');
+});
+
+it('Y79: a second removal counts even if the clock was set back', async () => {
+  const browser = new SimulatedBrowser();
+  const [leader, page] = await browser.addReady(2);
+  await browser.settle(page.notes.remove('a'));
+  leader.open('a');
+  await browser.sim.run(500);
+
+  vi.spyOn(Date, 'now').mockReturnValue(Date.now() - 3_600_000);
+  await browser.settle(page.notes.remove('a'));
+  await browser.sim.run(10);
+  expect(leader.documents.size).toBe(0);
+});
+
+it('Y77: a connection that is lost without an event is opened again', async () => {
+  const browser = new SimulatedBrowser();
+  browser.goOffline();
+  const [page] = await browser.addReady(1);
+  browser.disk.onTabEnd(page.id, { isCrash: false });
+  page.jot('a', 'milk');
+  await browser.sim.run(11_000);
+  expect(page.snapshot.storageError).toBeUndefined();
+  expect(browser.disk.rows('edits')).not.toEqual([]);
 });
 
 it('Y79: a tab that was hung during remove() cannot bring the document back', async () => {

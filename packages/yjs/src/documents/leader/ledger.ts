@@ -122,6 +122,10 @@ export class Ledger {
     return this.#edits.size > 0;
   }
 
+  get isSecuring(): boolean {
+    return this.hasEdits && this.#changes.merged.length + (this.#writing?.merged.length ?? 0) > 0;
+  }
+
   get unconfirmed(): Edits[] {
     return [...this.#edits.values()].map(({ content }) => content);
   }
@@ -220,7 +224,7 @@ export class Ledger {
     const update = replaced.length > 0 ? encodeState() : copies.length > 0 && mergeUpdates(copies);
     const key = newRowKey(name, generation);
     try {
-      await store.write((tables) => {
+      await store.writeTo(name, generation, (tables) => {
         if (update) tables.copies.put(update, key);
         for (const row of damaged) tables.copies.put(row.update, row.key);
         for (const row of merged) tables.edits.put(row.update, row.key);

@@ -128,6 +128,9 @@ export class Scheduler {
     return {
       notUploaded: [...backlog.uploads].sort(),
       notDownloaded: [...backlog.downloads.keys()],
+      notStored: [...this.#sessions].flatMap(([name, { ledger }]) =>
+        ledger.isSecuring ? name : [],
+      ),
       refused: backlog.refused.filter((name) => backlog.has(name) || this.#sessions.has(name)),
       connected: [...this.#seated].filter((name) => this.#sessions.get(name)?.isSynced),
       storageError: documentError ?? this.#surveyError,

@@ -75,7 +75,8 @@ export class Session {
     const update = Y.encodeStateAsUpdate(this.#doc, stateVector);
     const snapshot = Y.encodeSnapshot(Y.snapshot(this.#doc));
     this.#readers.set(client, send);
-    send({ type: 'opened', update, snapshot, isEdit: this.ledger.hasEdits });
+    const { generation, hasEdits } = this.ledger;
+    send({ type: 'opened', generation, update, snapshot, isEdit: hasEdits });
     this.cursors.onJoin(client);
   }
 

@@ -58,6 +58,7 @@ export const NO_PROGRESS: Progress = {
   notDownloaded: [],
   refused: [],
   connected: [],
+  notStored: [],
   storageError: undefined,
 };
 

@@ -20,6 +20,8 @@ export interface DocumentOwner {
   readonly link: LeaderLink;
   /** Whether the last report has this document in `notUploaded`. */
   isReported(name: string): boolean;
+  /** Whether it has this document in `notStored`. */
+  isUnstored(name: string): boolean;
   onChange(): void;
 }
 
@@ -132,7 +134,11 @@ export class TabDocument {
 
   /** A closed document is kept until the leader lists its edits, and they are safe without it. */
   get isFinished(): boolean {
-    return this.#isEnded || (this.isClosed && !this.isAhead && this.#writer.isDone);
+    if (this.#isEnded) return true;
+    if (!this.isClosed || this.isAhead || !this.#writer.isDone) return false;
+
+    // Its own edits are stored, but another tab's, on which they build, may not be.
+    return this.#lastEdit === 0 || !this.#owner.isUnstored(this.name);
   }
 
   get storageError(): string | undefined {
@@ -178,6 +184,9 @@ export class TabDocument {
 
   /** Whatever the leader lacks counts as an edit, because its author may have crashed unsaved. */
   #onOpened(notice: DocumentNotice & { type: 'opened' }): void {
+    // A tab that never learned its generation would outlive every removal that it misses.
+    if (this.#generation === ANY_GENERATION) this.#generation = notice.generation;
+
     const theirs = Y.decodeSnapshot(notice.snapshot);
     if (!covers(theirs, Y.snapshot(this.#doc))) this.#share(updateBeyond(theirs, this.#doc));
 

@@ -42,6 +42,7 @@ export class Tab {
       store: this.store,
       link: this.#connect(),
       isReported: (name) => this.#notUploaded.has(name),
+      isUnstored: (name) => this.#progress.notStored.includes(name),
       onChange: () => this.#changed(),
     });
     this.#documents.set(document.client, document);
