@@ -24,6 +24,7 @@ const PARTS = [
   'presence',
   'tabs',
   'yjs',
+  'documents',
   'takeover',
   'jobs',
   'calls',

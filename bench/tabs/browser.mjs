@@ -107,6 +107,20 @@ class Tab {
     return 1000 * metrics.find(({ name }) => name === 'TaskDuration').value;
   }
 
+  /** The size of the JavaScript heap after a garbage collection. */
+  async heapBytes() {
+    const session = await this.#page.createCDPSession();
+    await session.send('HeapProfiler.collectGarbage');
+    const { usedSize } = await session.send('Runtime.getHeapUsage');
+    await session.detach();
+    return usedSize;
+  }
+
+  /** Emulates a lost or restored network, with its `offline` or `online` event. */
+  setOffline(isOffline) {
+    return this.#page.setOfflineMode(isOffline);
+  }
+
   /** Brings the tab to the foreground. */
   async show() {
     await this.#page.bringToFront();

@@ -51,6 +51,28 @@ export async function printSocketSizes() {
   );
 }
 
+/** Prints what `sharedDocuments()` adds to `shared()`, and the size of an app that uses it. */
+export async function printDocumentsSizes() {
+  const ours = { '@doyen/yjs': ['sharedDocuments'] };
+  const app = {
+    yjs: ['Doc'],
+    '@hocuspocus/provider': ['HocuspocusProvider', 'HocuspocusProviderWebsocket'],
+  };
+  const rival = { 'y-indexeddb': ['IndexeddbPersistence'] };
+  const added = async (base) =>
+    (await bundleSize({ ...base, ...ours })) - (await bundleSize({ ...base, ...APPS.shared }));
+  console.log('\n### Bundle sizes: a Vite build, then gzip at level 9\n');
+  table(
+    ['', 'gzip'],
+    [
+      ['yjs, Hocuspocus and `sharedDocuments()`', await bundleSize({ ...app, ...ours })],
+      ['yjs, Hocuspocus and y-indexeddb', await bundleSize({ ...app, ...rival })],
+      ['what `sharedDocuments()` adds to `shared()`, without yjs (target: 8 kB)', await added({})],
+      ['the same in an app that has yjs and Hocuspocus', await added(app)],
+    ].map(([label, bytes]) => [label, kilobytes(bytes)]),
+  );
+}
+
 function kilobytes(bytes) {
   return `${(bytes / 1000).toFixed(2)} kB`;
 }

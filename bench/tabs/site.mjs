@@ -11,6 +11,8 @@ const PAGES = [
   'job',
   'document',
   'hocuspocus',
+  'notes-plain',
+  'notes-shared',
   'calls',
   'broker',
   'shared',

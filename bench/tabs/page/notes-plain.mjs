@@ -1,0 +1,43 @@
+import { HocuspocusProvider, HocuspocusProviderWebsocket } from '@hocuspocus/provider';
+import { IndexeddbPersistence } from 'y-indexeddb';
+import * as Y from 'yjs';
+import { notesPage } from './notes.mjs';
+
+/** As many closed notes as `sharedDocuments()` syncs at a time. */
+const AT_ONCE = 4;
+
+const { url, user } = Object.fromEntries(new URLSearchParams(location.search));
+const websocketProvider = new HocuspocusProviderWebsocket({ url });
+
+function openNote(name) {
+  const doc = new Y.Doc();
+  const persistence = new IndexeddbPersistence(`${user}/${name}`, doc);
+  const provider = new HocuspocusProvider({
+    websocketProvider,
+    name,
+    document: doc,
+    sessionAwareness: true,
+  });
+  const synced = new Promise((resolve) => provider.on('synced', resolve));
+  provider.attach();
+  doc.once('destroy', () => provider.destroy());
+
+  const whenLoaded = persistence.whenSynced;
+  return { doc, whenLoaded, whenSynced: () => Promise.all([whenLoaded, synced]) };
+}
+
+globalThis.page = {
+  ...notesPage(openNote),
+
+  async download(names) {
+    const waiting = names.values();
+    async function work() {
+      for (const name of waiting) {
+        const note = openNote(name);
+        await note.whenSynced();
+        note.doc.destroy();
+      }
+    }
+    await Promise.all(Array.from({ length: AT_ONCE }, work));
+  },
+};
