@@ -34,6 +34,7 @@ function itWorksOffline(start: Start): void {
       await eventually(() => tab.words('list')).toEqual(['bread', 'cheese', 'olives']);
     }
     await untilStored(follower, ['bread', 'cheese', 'olives']);
+    // Of a transaction that a closing tab commits, WebKit applies the deletions but not the writes.
     await home.release(follower).close();
     await home.release(leader).close();
 

@@ -122,6 +122,25 @@ describe('a tab that ends while offline', () => {
   );
 });
 
+describe('a document that was closed before its leader crashed', () => {
+  it('Y71a: keeps an edit that builds on one that the leader never stored', async () => {
+    const home = await start();
+    const [leader, tab] = [await home.tabWith('list'), await home.tabWith('list')];
+    home.goOffline();
+    await leader.loseWrites();
+    await leader.type('list', 'bread');
+    await eventually(() => tab.words('list')).toEqual(['bread']);
+    await tab.type('list', 'cheese');
+    await tab.close('list');
+    // The tab lets go of the document once the leader has reported the edit.
+    await expectToStay(() => tab.statusOf('list'), 'not-uploaded', 500);
+    await home.release(leader).kill();
+
+    home.goOnline();
+    await eventually(() => home.wordsOnServer('list')).toEqual(['bread', 'cheese']);
+  });
+});
+
 describe('beside a hung tab', () => {
   it('Y70: a tab without a leader opens a stored document, and stores its edits', async () => {
     const home = await start();
