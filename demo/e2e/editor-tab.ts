@@ -53,6 +53,13 @@ export class EditorTab {
     await this.area(name).pressSequentially(text);
   }
 
+  /** Both editors' texts, without the cursor labels that their elements contain. */
+  texts(): Promise<(string | undefined)[]> {
+    return this.page.evaluate(() =>
+      doyenText.editors.map(({ view }) => view?.state.doc.toString()),
+    );
+  }
+
   /** Waits until the server counts this many characters in a note. */
   async expectStored(note: string, characters: number): Promise<void> {
     await expect(this.page.locator('#stored')).toHaveText(new RegExp(`${note}\\s${characters}\\b`));
@@ -64,9 +71,7 @@ export class EditorTab {
    */
   async expectSettled(digits: string, { sample = SAMPLES.Picnic, browsers = 1 } = {}) {
     await expect(async () => {
-      const [left = '', right] = await this.page.evaluate(() =>
-        doyenText.editors.map(({ view }) => view?.state.doc.toString()),
-      );
+      const [left = '', right] = await this.texts();
       expect(right).toBe(left);
       expect(left.replace(/\d/g, '')).toBe(sample);
       expect([...left.replace(/\D/g, '')].sort().join('')).toBe(digits);

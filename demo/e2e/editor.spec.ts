@@ -115,7 +115,8 @@ test('an editor that closes while the whole demo is down returns with its text',
   // After this reload, only the saved copies have the text.
   second.sync.stop();
   await page.reload();
-  for (const name of ['Ada', 'Leo']) await expect(tab.area(name)).toHaveText(/^(0123|2301)$/);
+  await expect(page.locator('.length')).toHaveText(['4 characters', '4 characters']);
+  expect(await tab.texts()).toEqual(Array(2).fill(expect.stringMatching(/^(0123|2301)$/)));
   await page.close();
   await second.close();
 });
