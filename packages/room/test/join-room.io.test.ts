@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
 import { MemoryNetwork, memory, type TransportHandler } from '@doyen/core';
 import { memoryStore } from '@doyen/core/store';
 import { createSignalingServer } from '@doyen/signaling/node';
@@ -5,6 +8,7 @@ import { expect, expectTypeOf, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { UNUSED_RTC } from '../../webrtc/test/fixtures.ts';
 import { createSecret, defineRoom, joinRoom } from '../src/index.ts';
+import { createRoomServer } from '../src/node/index.ts';
 
 function counter(step = 1, network = new MemoryNetwork()) {
   const finished = new AbortController();
@@ -189,4 +193,25 @@ test('D2: a room without any server says what to pass', async () => {
   await expect(joinRoom({ ...options, server: 'ws://a', secret: 'short' })).rejects.toThrow(
     'truncated',
   );
+});
+
+test('a room and both servers end with `await using`', async () => {
+  const directory = mkdtempSync(path.join(tmpdir(), 'doyen-using-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const room = await joinRoom(counter());
+  const ports: number[] = [];
+  {
+    await using _room = room;
+    await using signaling = createSignalingServer();
+    await using rooms = createRoomServer({
+      initial: {},
+      actions: {},
+      authorize: () => true,
+      directory,
+    });
+    for (const server of [signaling, rooms]) ports.push((await server.listen({ port: 0 })).port);
+  }
+
+  expect(room.node.state).toBe('left');
+  for (const port of ports) await expect(fetch(`http://127.0.0.1:${port}`)).rejects.toThrow();
 });

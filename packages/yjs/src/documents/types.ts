@@ -1,3 +1,5 @@
+/// <reference lib="esnext.disposable" preserve="true" />
+
 import type { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
 
@@ -92,6 +94,8 @@ export interface OpenDocument {
    * never rejects: a failure to read is in `storageError`.
    */
   readonly whenLoaded: Promise<void>;
+  /** Calls `doc.destroy()`, for `using`. */
+  [Symbol.dispose](): void;
 }
 
 /** The state of one user's documents, as a tab sees it. */

@@ -410,3 +410,15 @@ test('Y55: an invalid argument is rejected by name', async () => {
   expect(call(provider, { url: '/', signal: null })).toThrow(TypeError);
   await expect(saving.flush({ signal: 1 } as never)).rejects.toThrow(/signal must be/);
 });
+
+test('Y57: `using` destroys autosave and its provider', async () => {
+  const office = await Office.start({ nodes: 1 });
+  const editor = office.open('n1');
+  await office.outcomeOf(editor.saving.whenLoaded());
+  const destroy = vi.spyOn(editor.saving, 'destroy');
+  {
+    using _provider = editor.provider;
+    using _saving = editor.saving;
+  }
+  expect([destroy.mock.calls.length > 0, editor.provider.shouldConnect]).toEqual([true, false]);
+});

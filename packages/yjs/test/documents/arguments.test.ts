@@ -96,3 +96,14 @@ it('Y72: a name is only a name', async () => {
   await browser.sim.runUntil(() => page.snapshot.notDownloaded.length === 0);
   expect(browser.server.attempts.toSorted()).toEqual(names.toSorted());
 });
+
+it('Y70: `using` closes a document, and keeps its edit', async () => {
+  const browser = new SimulatedBrowser();
+  const page = browser.add();
+  {
+    using document = page.open('a');
+    page.write(document, 'milk');
+  }
+  expect(page.documents.size).toBe(0);
+  await browser.sim.runUntil(() => browser.server.text('a') === 'milk');
+});

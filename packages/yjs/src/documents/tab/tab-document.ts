@@ -72,7 +72,8 @@ export class TabDocument {
       if (origin !== this && origin !== 'timeout') this.#sendCursor();
     });
 
-    this.handle = { doc, awareness, whenLoaded: this.#load() };
+    const whenLoaded = this.#load();
+    this.handle = { doc, awareness, whenLoaded, [Symbol.dispose]: () => doc.destroy() };
   }
 
   /** Starts over with a leader that may know nothing of this document. */
