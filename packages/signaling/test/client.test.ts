@@ -522,10 +522,6 @@ test('S25: rejects invalid options by name', () => {
   expect(make({ url: 'https://signal.example' })).toThrow(RangeError);
   expect(make({ room: 'short' })).toThrow(/room must be 22 to 64 characters/);
   expect(make({ meta: 'x'.repeat(1_025) })).toThrow(RangeError);
-  vi.stubGlobal('WebSocket', undefined);
-  expect(() => connectSignaling({ url: options.url, room: ROOM })).toThrow(
-    /WebSocket is not available/,
-  );
 });
 
 test('S25: accepts a URL with a trailing slash or a query', async () => {

@@ -7,7 +7,7 @@ export function once<K extends keyof SignalingEventMap>(
   type: K,
   withinMs = 4_000,
 ): Promise<SignalingEventMap[K]> {
-  const { promise, resolve, reject } = deferred<SignalingEventMap[K]>();
+  const { promise, resolve, reject } = Promise.withResolvers<SignalingEventMap[K]>();
   const timer = setTimeout(() => reject(new Error(`no '${type}' within ${withinMs} ms`)), withinMs);
   const listener = (event: SignalingEventMap[K]): void => {
     clearTimeout(timer);
@@ -34,18 +34,4 @@ export async function until(
 /** Like `until()`, for a lasting condition that takes an HTTP request to check. */
 export function untilFetched(condition: () => Promise<boolean>, withinMs: number): Promise<void> {
   return until(condition, withinMs, 200);
-}
-
-function deferred<T>(): {
-  promise: Promise<T>;
-  resolve: (value: T) => void;
-  reject: (reason: unknown) => void;
-} {
-  let resolve: (value: T) => void = () => undefined;
-  let reject: (reason: unknown) => void = () => undefined;
-  const promise = new Promise<T>((onResolve, onReject) => {
-    resolve = onResolve;
-    reject = onReject;
-  });
-  return { promise, resolve, reject };
 }

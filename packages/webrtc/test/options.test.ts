@@ -1,9 +1,7 @@
 import { DoyenError } from '@doyen/core';
 import { describe, expect, it } from 'vitest';
-import { WebSocket } from 'ws';
 import { Recorder } from '../../core/src/testing/contracts/recorder.ts';
 import { createSecret, type WebRtcOptions, webrtc } from '../src/index.ts';
-import { UNUSED_RTC } from './fixtures.ts';
 
 const signaling = 'ws://127.0.0.1:9/v1';
 
@@ -79,24 +77,14 @@ describe('options', () => {
     for (let count = 0; count < 1_000; count += 1) webrtc({ signaling, secret: createSecret() });
   });
 
-  it.each<readonly [string, Partial<WebRtcOptions>]>([
-    ['rtc option', { WebSocket }],
-    ['WebSocket option', { rtc: UNUSED_RTC }],
-  ])('W7: suggests the %s when the platform lacks the API', (name, options) => {
-    const platform = globalThis as { WebSocket?: unknown };
-    const own = platform.WebSocket;
-    platform.WebSocket = undefined;
-    try {
-      const transport = webrtc({ secret: 'none', signaling, ...options });
-      const { signal } = new AbortController();
-      const start = () =>
-        transport.start(new Recorder(), { cluster: 'c', id: 'a', instance: 'a', signal });
-      expect(start).toThrow(DoyenError);
-      expect(start).toThrow(expect.objectContaining({ code: 'unsupported' }));
-      expect(start).toThrow(name);
-    } finally {
-      platform.WebSocket = own;
-    }
+  it('W7: suggests the rtc option when the platform lacks the API', () => {
+    const transport = webrtc({ secret: 'none', signaling });
+    const { signal } = new AbortController();
+    const start = () =>
+      transport.start(new Recorder(), { cluster: 'c', id: 'a', instance: 'a', signal });
+    expect(start).toThrow(DoyenError);
+    expect(start).toThrow(expect.objectContaining({ code: 'unsupported' }));
+    expect(start).toThrow('rtc option');
   });
 });
 

@@ -48,15 +48,12 @@ describe('options', () => {
     expect(() => doyenProvider(new Y.Doc(), options)).toThrow(/room must be a string.*42/);
   });
 
-  test.each(['url', 'user', 'params', 'fallback', 'WebSocket'])(
-    'Y8b: the option %s points to sharedSocket(), without quoting its value',
-    (name) => {
-      const options = { room: 'r', [name]: 's3cret' } as unknown as ProviderOptions;
-      const open = () => doyenProvider(new Y.Doc(), options);
-      expect(open).toThrow(TypeError);
-      expect(open).toThrow(new RegExp(`^(?!.*s3cret).*"${name}".*sharedSocket\\(\\)`));
-    },
-  );
+  test("Y8b: a server's option is unknown, and its value is not quoted", async () => {
+    const options = { ...(await lone()), room: 'r', url: 's3cret' } as unknown as ProviderOptions;
+    expect(() => doyenProvider(new Y.Doc(), options)).toThrow(
+      /^(?!.*s3cret).*unknown option "url"/,
+    );
+  });
 
   test('Y8: rejects a doc that is not a Y.Doc', async () => {
     const options = { ...(await lone()), room: 'r' };

@@ -25,7 +25,7 @@ export function readSecret(secret: unknown, operation: string): string | undefin
   // A failed lookup and `a && b` produce these values, so none of them may open a cluster.
   if (!secret) {
     throw new TypeError(
-      `${operation}: secret is ${formatValue(secret)}. Without one, anyone could join. Pass a result of createSecret() that only the members get, or secretFromUrl() to invite them by link. Pass secret: 'none' if the cluster is public, or your server checks who enters it. That also keeps an existing cluster and its data, whereas adding a secret starts an empty one.`,
+      `${operation}: secret is ${formatValue(secret)}. Without one, anyone could join. Pass a result of createSecret() that only the members get, or secretFromUrl() to invite them by link. Pass secret: 'none' if the cluster is public, or your server checks who enters it.`,
     );
   }
 

@@ -11,19 +11,19 @@ import { createRoomServer } from '../../src/node/index.ts';
 
 const signaling = 'ws://127.0.0.1:9/v1';
 const room = { cluster: 'list', initial: {}, actions: {} };
-const UPGRADE_STEP = /secret: 'none'.*keeps an existing cluster and its data/;
+const REMEDY = /createSecret\(\).*secret: 'none'/;
 
 test('W6c: a missing secret neither compiles nor runs, even on localhost', async () => {
   // @ts-expect-error
-  expect(() => webrtc({ signaling })).toThrow(UPGRADE_STEP);
+  expect(() => webrtc({ signaling })).toThrow(REMEDY);
   // @ts-expect-error
-  expect(() => websocket()).toThrow(UPGRADE_STEP);
+  expect(() => websocket()).toThrow(REMEDY);
   // @ts-expect-error
-  expect(() => websocket({ secret: process.env['NO_SUCH_SECRET'] })).toThrow(UPGRADE_STEP);
+  expect(() => websocket({ secret: process.env['NO_SUCH_SECRET'] })).toThrow(REMEDY);
   // @ts-expect-error
-  await expect(joinRoom({ ...room, signaling })).rejects.toThrow(UPGRADE_STEP);
+  await expect(joinRoom({ ...room, signaling })).rejects.toThrow(REMEDY);
   // @ts-expect-error
-  await expect(joinRoom({ ...room, signaling, server: signaling })).rejects.toThrow(UPGRADE_STEP);
+  await expect(joinRoom({ ...room, signaling, server: signaling })).rejects.toThrow(REMEDY);
 
   // @ts-expect-error
   await expect(joinRoom({ ...room, server: signaling, secrt: 'none' })).rejects.toThrow('secrt');
@@ -37,8 +37,8 @@ test.each([undefined, null, false, '', 0])('W6c: the secret %j opens nothing', a
   expect(() => webrtc({ signaling, secret })).toThrow(TypeError);
   expect(() => websocket({ secret })).toThrow(TypeError);
   expect(() => broadcastChannel({ secret })).toThrow(TypeError);
-  await expect(joinRoom({ ...room, signaling, secret })).rejects.toThrow(UPGRADE_STEP);
-  await expect(joinRoom({ ...room, server: signaling, secret })).rejects.toThrow(UPGRADE_STEP);
+  await expect(joinRoom({ ...room, signaling, secret })).rejects.toThrow(REMEDY);
+  await expect(joinRoom({ ...room, server: signaling, secret })).rejects.toThrow(REMEDY);
 });
 
 test.each(['None', 'null', 'undefined', 'false'])('W6c: the string %j opens nothing', (secret) => {
@@ -81,9 +81,7 @@ test('a resource that is used without its key says how to keep its data', () => 
 
     // @ts-expect-error
     resource.subscribe(() => undefined)();
-    expect(String(warn.mock.lastCall)).toMatch(
-      /resource\(user\.id\).*keyed: false.*keeps the data/,
-    );
+    expect(String(warn.mock.lastCall)).toMatch(/resource\(user\.id\).*keyed: false/);
     warn.mockClear();
   }
 });

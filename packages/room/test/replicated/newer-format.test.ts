@@ -88,15 +88,6 @@ describe("a device's copy", () => {
     expect(upgraded.value).toEqual(['kept']);
   });
 
-  test('R41: that says it is format 1 opens', async () => {
-    const { sim, disk, open, fill } = device();
-    await fill();
-    edit(disk, withFormat(1));
-    const list = open();
-    await drive(sim, list.ready());
-    expect([list.value, list.faults()]).toEqual([['kept'], []]);
-  });
-
   test("R41: a running page stops saving once a newer release's tab has written", async () => {
     const { sim, disk, fill } = device();
     const list = await fill();

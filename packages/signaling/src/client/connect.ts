@@ -43,8 +43,7 @@ const RULES: Rules<SignalingOptions> = {
  *
  * @param options - The server URL, the room id and optional credentials.
  * @returns A client that is still connecting. It fires `ready` once it is in the room.
- * @throws `TypeError` or `RangeError` if an option is unknown or invalid, or if no WebSocket
- * implementation is available.
+ * @throws `TypeError` or `RangeError` if an option is unknown or invalid.
  * @example
  * const client = connectSignaling({ url: 'wss://signal.example/v1', room: roomIdOf('orders') });
  * client.addEventListener('joined', ({ peer }) => client.send(peer, 'hello'));
@@ -54,11 +53,6 @@ export function connectSignaling(options: SignalingOptions): SignalingClient {
   const metaBytes = byteLength(options.meta ?? '');
   if (metaBytes > MAX_META_BYTES) {
     throw new RangeError(`meta must be at most ${MAX_META_BYTES} bytes, got ${metaBytes}`);
-  }
-  if (!options.WebSocket && !globalThis.WebSocket) {
-    throw new TypeError(
-      'connectSignaling(): WebSocket is not available. Pass the WebSocket option, for example from the ws package.',
-    );
   }
 
   const client = new SignalingClient(options);

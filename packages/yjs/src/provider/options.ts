@@ -23,17 +23,9 @@ export interface ProviderOptions {
 
 /** Throws a `TypeError` or `RangeError` that names the first invalid option. */
 export function checkProviderOptions(options: ProviderOptions, caller: string): void {
-  const misplaced = SERVER_OPTIONS.find((name) => Object.hasOwn(Object(options), name));
-  if (misplaced) {
-    throw new TypeError(
-      `${caller}: unknown option "${misplaced}". This provider syncs only between members. To sync with a server, pass sharedSocket() to its own provider: new WebsocketProvider(url, room, doc, { WebSocketPolyfill: sharedSocket('y-websocket', { user }) }).`,
-    );
-  }
   checkRequired(RULES, options, ['node', 'room'], caller);
 }
 
-/** Options that show that the caller expects a connection to a server. */
-const SERVER_OPTIONS = ['url', 'user', 'params', 'fallback', 'WebSocket'];
 /** Every message carries the name, after one byte for its length. */
 const MAX_ROOM_BYTES = 100;
 

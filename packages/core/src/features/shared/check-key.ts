@@ -25,4 +25,4 @@ function describeKey(key: unknown): string {
 }
 
 const MISSING_KEY =
-  'the key is missing. Call the resource with the id of whoever is logged in, as in resource(user.id). If it is the same for every user, pass keyed: false instead, which also keeps the data that it has stored without a key.';
+  'the key is missing. Call the resource with the id of whoever is logged in, as in resource(user.id). If it is the same for every user, pass keyed: false instead.';

@@ -8,7 +8,6 @@ import type { Saved } from '../protocol/snapshot.ts';
 export function parseEntry(schema: v.GenericSchema, text: string): unknown {
   const entry = JSON.parse(text);
   checkFormat(entry, SUBJECT);
-  if (entry.format === 1) delete entry.format;
   return validate(schema, entry);
 }
 
