@@ -14,6 +14,7 @@ export const APPS = {
   'shared + inWorker': { '@doyen/core/shared': ['shared', 'inWorker'] },
   'shared + sharedFeed': { '@doyen/core/shared': ['shared', 'sharedFeed'] },
   sharedSocket: { '@doyen/yjs': ['sharedSocket'] },
+  sharedDocuments: { '@doyen/yjs': ['sharedDocuments'] },
   tabs: TABS,
   'tabs + service': { ...TABS, ...SERVICE },
   'tabs + replicated': { ...TABS, '@doyen/room/replicated': ['replicated'] },
