@@ -62,12 +62,12 @@ test('a user that is a number neither compiles nor runs, and is told to be a str
 
 test('D40e: a room server without storage neither compiles nor runs', () => {
   const options = { initial: {}, actions: {}, authorize: () => true };
-  const upgradeStep = /pass directory or database.*directory: 'rooms' keeps/;
+  const remedy = /pass directory or database.*must survive deploys/;
   // @ts-expect-error
-  expect(() => createRoomServer(options)).toThrow(upgradeStep);
+  expect(() => createRoomServer(options)).toThrow(remedy);
   const unset = { directory: process.env['NO_SUCH_DIRECTORY'], database: undefined };
   // @ts-expect-error
-  expect(() => createRoomServer({ ...options, ...unset })).toThrow(upgradeStep);
+  expect(() => createRoomServer({ ...options, ...unset })).toThrow(remedy);
 });
 
 test('a resource that is used without its key says how to keep its data', () => {
