@@ -1,5 +1,5 @@
 import type { DoyenNode } from '@doyen/core';
-import { Alarm, abortable, DoyenError, watchPage } from '@doyen/core/internal';
+import { Alarm, abortable, DoyenError, UnloadPrompt, watchPage } from '@doyen/core/internal';
 import * as Y from 'yjs';
 import type { DoyenProvider } from '../provider/provider.ts';
 import { hasEnded, type SaveListener } from '../provider/room-session.ts';
@@ -34,6 +34,7 @@ export class Saver implements SaveListener {
   readonly #jitter = Math.random();
   /** Aborts once it is closed and has nothing more to try. */
   readonly #end = new AbortController();
+  readonly #prompt = new UnloadPrompt(() => this.unsaved.hasWork);
   /** Set while the endpoint keeps refusing the closed document. */
   #giveUpAt: number | undefined;
   /** Whether anything has been deleted since the last attempt began. */
@@ -59,7 +60,7 @@ export class Saver implements SaveListener {
     watchPage({ visibility: this.#saveIfHidden, online }, signal);
     // A tab that is closed in the background gets no `visibilitychange`.
     globalThis.window?.addEventListener?.('pagehide', this.#saveIfHidden, { signal });
-    globalThis.window?.addEventListener?.('beforeunload', this.#warnIfUnsaved, { signal });
+    this.#prompt.isArmed = true;
 
     this.#schedule();
   }
@@ -150,13 +151,6 @@ export class Saver implements SaveListener {
     const shown = this.#source.edits;
     // If this fails and the page lives on, the next attempt reports that.
     this.#exchange(this.unsaved.receipt ?? Y.emptySnapshot, shown).catch(() => undefined);
-  };
-
-  readonly #warnIfUnsaved = (event: Event): void => {
-    if (!this.unsaved.hasWork) return;
-    event.preventDefault();
-    // Chrome before 119 ignores `preventDefault()` here.
-    event.returnValue = true;
   };
 
   async #save(options: PostOptions): Promise<void> {
@@ -287,6 +281,7 @@ export class Saver implements SaveListener {
 
   #stop(): void {
     this.#end.abort();
+    this.#prompt.isArmed = false;
     if (this.#waiting) this.#backlog?.delete(this.#waiting.visit);
     this.#schedule();
   }

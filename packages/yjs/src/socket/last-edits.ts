@@ -1,4 +1,4 @@
-import { SYSTEM_CLOCK, setDeadline } from '@doyen/core/internal';
+import { SYSTEM_CLOCK, setDeadline, UnloadPrompt } from '@doyen/core/internal';
 import type { Target } from './connection.ts';
 import type { LoginWatch } from './login.ts';
 import type { Frame } from './messages.ts';
@@ -16,6 +16,7 @@ export class LastEdits {
   readonly #confirm: (onConfirmed: () => void) => void;
   /** Each edit, and whether the page's logins still permit sending it again. */
   readonly #edits = new Map<Frame, () => boolean>();
+  readonly #prompt = new UnloadPrompt(() => this.#isInDoubt);
   /** The provider's latest login and sync request, with which another socket opens the document. */
   #login: Frame | undefined;
   #request: Frame | undefined;
@@ -112,13 +113,8 @@ export class LastEdits {
 
   /** While there are edits, asks for their confirmation, and guards them against an unload. */
   #watch(): void {
-    if (this.#edits.size === 0) {
-      globalThis.removeEventListener?.('beforeunload', this.#warnIfInDoubt);
-      return;
-    }
-
-    globalThis.addEventListener?.('beforeunload', this.#warnIfInDoubt);
-    if (this.#state !== 'synced' || this.#hasLeft) return;
+    this.#prompt.isArmed = this.#edits.size > 0;
+    if (this.#edits.size === 0 || this.#state !== 'synced' || this.#hasLeft) return;
     this.#timer ??= setTimeout(() => this.#ask(), ASK_AFTER_MS);
   }
 
@@ -140,12 +136,6 @@ export class LastEdits {
   }
 
   /** An unloading page cannot open a socket, so only its user can save the edits, by staying. */
-  readonly #warnIfInDoubt = (event: Event): void => {
-    if (!this.#isInDoubt) return;
-    event.preventDefault();
-    // Chrome before 119 ignores `preventDefault()` here.
-    event.returnValue = true;
-  };
 }
 
 /** One confirmation then covers a whole burst of edits. */

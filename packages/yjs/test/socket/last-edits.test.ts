@@ -12,6 +12,7 @@ function stubUnload(): () => boolean {
   const page = new EventTarget();
   vi.stubGlobal('addEventListener', page.addEventListener.bind(page));
   vi.stubGlobal('removeEventListener', page.removeEventListener.bind(page));
+  vi.stubGlobal('window', page);
   onTestFinished(() => void vi.unstubAllGlobals());
 
   return () => {

@@ -1,4 +1,4 @@
-import { DoyenError, formatValue } from '@doyen/core/internal';
+import { DoyenError, formatValue, UnloadPrompt } from '@doyen/core/internal';
 import type { Environment } from '../../protocol/environment.ts';
 import type { Saved } from '../../protocol/snapshot.ts';
 import { domainsOf } from '../../protocol/voters.ts';
@@ -15,6 +15,7 @@ export class UnsavedWork {
   readonly #env: Pick<Environment, 'name' | 'device'>;
   readonly #copies: Pick<Copies, 'isSaved' | 'failure'>;
   readonly #openedAfter = logoutCount;
+  readonly #prompt = new UnloadPrompt(() => logoutCount === this.#openedAfter);
   #last: Saved | undefined;
   /** Whether a call has succeeded since the room was last saved, or last on another device. */
   #hasLocalCalls = false;
@@ -49,21 +50,13 @@ export class UnsavedWork {
 
     const message = `The latest changes to ${formatValue(this.#env.name)} cannot be saved on this device, and are lost if this page closes. Keep it open, and check that the disk is not full and that the site may store data.`;
     this.error = new DoyenError('storage-failed', message, failure);
-    // Only now, because a listener keeps a page out of Firefox's back/forward cache.
-    globalThis.addEventListener?.('beforeunload', this.#prompt);
+    this.#prompt.isArmed = true;
   }
 
   clear(): void {
-    if (this.error) globalThis.removeEventListener?.('beforeunload', this.#prompt);
+    this.#prompt.isArmed = false;
     this.error = undefined;
   }
-
-  readonly #prompt = (event: Event): void => {
-    if (logoutCount !== this.#openedAfter) return;
-    event.preventDefault();
-    // Chrome before 119 ignores `preventDefault()` here.
-    event.returnValue = true;
-  };
 }
 
 /** The rooms that are open have been forgotten, so they must not hold up a logout's redirect. */
