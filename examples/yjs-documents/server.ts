@@ -1,11 +1,12 @@
 import { DatabaseSync } from 'node:sqlite';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Server } from '@hocuspocus/server';
 import express, { type Request } from 'express';
 import * as Y from 'yjs';
 import { accounts, userOf } from './accounts.ts';
 
 // A deleted note keeps its row, without a state, so that no device can bring it back.
-const db = new DatabaseSync('notes.sqlite');
+const db = new DatabaseSync('notes.sqlite', { timeout: 1000 });
 db.exec(`CREATE TABLE IF NOT EXISTS notes (
   owner TEXT, name TEXT, state BLOB, version TEXT, PRIMARY KEY (owner, name))`);
 const find = db.prepare('SELECT state FROM notes WHERE owner = ? AND name = ?');
@@ -28,7 +29,8 @@ function split(documentName: string) {
 const ownerOf = (request: Request) =>
   authenticate(request.get('authorization')?.replace('Bearer ', ''), request.query['user']);
 
-const app = express().use(express.static('dist'), accounts);
+// In any other environment, Express sends stack traces to its clients.
+const app = express().set('env', 'production').use(express.static('dist'), accounts);
 
 app.get('/api/notes', async (request, response) => {
   const rows = list.all(await ownerOf(request));
@@ -50,6 +52,8 @@ const server = new Server({
   port: Number(process.env['PORT'] ?? 3000),
   address: process.env['HOST'] ?? '127.0.0.1',
   quiet: true,
+  debounce: 100,
+  maxDebounce: 500, // devices already count an edit as uploaded
   async onAuthenticate({ token, requestParameters, documentName }) {
     const user = await authenticate(token, requestParameters.get('user'));
     const [owner, name] = split(documentName);
@@ -60,7 +64,16 @@ const server = new Server({
     return find.get(...split(documentName))?.['state'];
   },
   async onStoreDocument({ documentName, document }) {
-    write.run(...split(documentName), Y.encodeStateAsUpdate(document), crypto.randomUUID());
+    // Hocuspocus does not retry, and a device that has logged out has no copy.
+    for (;;) {
+      try {
+        write.run(...split(documentName), Y.encodeStateAsUpdate(document), crypto.randomUUID());
+        return;
+      } catch (error) {
+        console.error(error);
+        await sleep(5000);
+      }
+    }
   },
   async onRequest({ request, response }) {
     app(request, response);
