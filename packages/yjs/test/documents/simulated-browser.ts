@@ -45,15 +45,19 @@ export class Page {
     const [family] = registry.values();
     this.unload = () => runAs(id, () => family.reset());
     onTestFinished(this.unload);
-    // The engine calls a resource's factory outside of any tab's context.
-    const { definition } = family;
-    const lead = definition.factory;
-    Object.assign(definition, { factory: (context) => runAs(id, () => lead(context)) });
+    this.adoptFactory();
     const bound = Object.entries(notes).map(([name, method]) => [
       name,
       (...values) => runAs(id, () => method(...values)),
     ]);
     this.notes = Object.fromEntries(bound);
+  }
+
+  /** The engine calls a resource's factory outside of any tab's context. */
+  adoptFactory(): void {
+    const [{ definition }] = registry.values();
+    const lead = definition.factory;
+    Object.assign(definition, { factory: (context) => runAs(this.id, () => lead(context)) });
   }
 
   open(name: string): OpenDocument {

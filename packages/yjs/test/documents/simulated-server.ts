@@ -17,6 +17,8 @@ export class SimulatedServer {
   readonly attempts: string[] = [];
   /** Every frame that has arrived, as text, with the login that its socket was opened with. */
   readonly frames: { login: string; text: string }[] = [];
+  /** More options for each `HocuspocusProvider`. */
+  providerOptions = {};
   readonly #kind: Kind;
   readonly #hocuspocus: Hocuspocus;
   readonly #documents = new Map<string, Y.Doc>();
@@ -117,7 +119,7 @@ export class SimulatedServer {
       const sessionAwareness = this.#kind === 'hocuspocus';
       return (name, document) => {
         const options = { websocketProvider, name, document, sessionAwareness };
-        const provider = new HocuspocusProvider(options);
+        const provider = new HocuspocusProvider({ ...options, ...this.providerOptions });
         onProvider(provider);
         return provider;
       };

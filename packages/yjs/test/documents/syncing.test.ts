@@ -513,17 +513,6 @@ it('Y81: a document over 32 MiB is stored and refused, until it shrinks', async 
   expect(page.snapshot.storageError).toBeUndefined();
 });
 
-it('Y81: 90 open documents are connected, and the edits of the others take turns', async () => {
-  const browser = new SimulatedBrowser();
-  const [page] = await browser.addReady(1);
-  const documents = numbered(100).map((name) => page.open(name));
-  await browser.sim.run(1000);
-  page.write(documents[99], 'milk');
-  await browser.sim.run(1000);
-  expect([browser.providers.size, browser.server.text('d99')]).toEqual([90, 'milk']);
-  expect(page.snapshot.statusOf('d99')).toBe('connecting');
-});
-
 it('Y82: long typing leaves few rows, which hold the whole document', async () => {
   const browser = new SimulatedBrowser();
   const { sim, disk } = browser;

@@ -31,7 +31,7 @@ interface HocuspocusProvider extends ServerProvider {
   send: () => void;
   on(event: 'message', listener: (data: { event: MessageEvent }) => void): void;
   on(event: 'close', listener: (data: { event?: CloseEvent }) => void): void;
-  on(event: 'authenticationFailed', listener: () => void): void;
+  on(event: 'authenticationFailed' | 'outgoingMessage', listener: () => void): void;
   attach(): void;
   sendToken(): Promise<void>;
   startSync(): void;
@@ -67,6 +67,7 @@ export function adapt(provider: ServerProvider, listener: AdapterListener): Adap
 function adaptHocuspocus(provider: HocuspocusProvider, listener: AdapterListener): Adapter {
   const socket = provider.configuration.websocketProvider;
   const isOpen = (): boolean => socket.webSocket?.readyState === OPEN;
+  let hasSent = false;
   let hasServerLeft = false;
   const fail = (failure: 'refused' | 'closed'): void => {
     hasServerLeft = true;
@@ -75,7 +76,9 @@ function adaptHocuspocus(provider: HocuspocusProvider, listener: AdapterListener
 
   provider.on('message', ({ event }) => read(event, listener, { isAddressed: true }));
   provider.on('authenticationFailed', () => fail('refused'));
+  provider.on('outgoingMessage', () => (hasSent = true));
   provider.on('close', ({ event }) => {
+    hasSent = false;
     if (event?.reason === 'provider_initiated') {
       // This answers the previous provider's goodbye, which may have swallowed this one's login.
       listener.onClose(undefined);
@@ -98,7 +101,7 @@ function adaptHocuspocus(provider: HocuspocusProvider, listener: AdapterListener
     destroy() {
       // A goodbye that has no connection to end is queued, by the server or by the socket. It would
       // then end the next attempt, and the document would never recover.
-      if (hasServerLeft || !isOpen()) provider.send = () => undefined;
+      if (!hasSent || hasServerLeft || !isOpen()) provider.send = () => undefined;
       callGuarded(() => provider.destroy());
     },
   };

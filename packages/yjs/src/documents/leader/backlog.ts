@@ -1,3 +1,4 @@
+import { MAX_TURNS, SWEEP_MS } from '../limits.ts';
 import type { Version } from '../store.ts';
 
 /**
@@ -15,7 +16,7 @@ export class Backlog {
   readonly #backoffs = new Map<string, Backoff>();
   /** How each document's last attempt has failed, until one succeeds. */
   readonly #verdicts = new Map<string, 'refused' | 'closed'>();
-  readonly #stalls = new Map<string, number>();
+  #stallCount = 0;
   /**
    * After an expired login, every document is refused in turn, so these slow the whole queue down.
    * Retries have their own, or a few deleted documents would keep delaying new edits.
@@ -50,14 +51,13 @@ export class Backlog {
     if (this.#verdicts.delete(name)) this.#pauses = newPauses();
   }
 
-  onTurnFinished(name: string): void {
-    this.#stalls.delete(name);
+  onTurnFinished(): void {
     this.#pauses.first = newPauses().first;
   }
 
   /** Moves a document to the back of its queue. */
   onStalled(name: string): void {
-    this.#stalls.set(name, Math.min(this.stallsOf(name) + 1, MAX_STALLS));
+    this.#stallCount += 1;
     const version = this.downloads.get(name);
     if (this.uploads.delete(name)) this.uploads.add(name);
     if (version !== undefined && this.downloads.delete(name)) this.downloads.set(name, version);
@@ -71,18 +71,19 @@ export class Backlog {
   }
 
   forgive(): void {
+    this.#stallCount = 0;
     this.#backoffs.clear();
     this.#pauses = newPauses();
   }
 
   delete(name: string): void {
-    const all = [this.uploads, this.downloads, this.#backoffs, this.#verdicts, this.#stalls];
+    const all = [this.uploads, this.downloads, this.#backoffs, this.#verdicts];
     for (const each of all) each.delete(name);
   }
 
-  /** The documents that may have a turn now. Uploads come first. */
-  *due(): Generator<string> {
-    for (const names of [this.uploads, this.downloads.keys()]) {
+  /** The documents that may have a turn now. Uploads come first, and downloads last. */
+  *due(others: readonly string[]): Generator<string> {
+    for (const names of [this.uploads, others, this.downloads.keys()]) {
       for (const name of names) {
         if (!this.isResting(name) && !this.#pauseOf(name).isWaiting) yield name;
       }
@@ -101,8 +102,10 @@ export class Backlog {
     return this.#verdicts.get(name) === 'refused';
   }
 
-  stallsOf(name: string): number {
-    return this.#stalls.get(name) ?? 0;
+  /** How long the server has to answer. A slow one gets longer, or no turn would ever finish. */
+  get turnMs(): number {
+    const rounds = Math.floor(this.#stallCount / MAX_TURNS);
+    return Math.min(SWEEP_MS * 2 ** rounds, MAX_RETRY_MS);
   }
 
   get refused(): string[] {
@@ -157,4 +160,3 @@ const RETRY_MS = 1000;
 const MAX_RETRY_MS = 60_000;
 const PAUSE_MS = 10;
 const MAX_PAUSE_MS = 10 * RETRY_MS;
-const MAX_STALLS = 4;

@@ -20,7 +20,7 @@ interface ConnectionOptions {
 
 /** A sync request that the server has yet to answer. */
 interface Question {
-  /** The edits that were sent before it. */
+  /** The overdue edits that it asks about. */
   readonly edits: Edits[];
   /** The version that was listed before it, which the answer therefore includes. */
   readonly version: Version | undefined;
@@ -35,8 +35,8 @@ interface Exchange {
   hasAnswered: boolean;
   question: Question | undefined;
   isCheckDue: boolean;
-  /** How many answers in a row have lacked an edit. */
-  missCount: number;
+  /** Edits that an answer has lacked, and how many answers in a row have. */
+  missed: { readonly edits: Edits[]; count: number };
 }
 
 /**
@@ -67,11 +67,13 @@ export class Connection {
   review(): Failure | undefined {
     const exchange = this.#exchange;
     const edits = this.#options.unconfirmed();
-    const isRejecting = this.#adapter.isReadOnly() || exchange.missCount >= MAX_MISSES;
+    const { missed } = exchange;
+    const isDropping = missed.count >= MAX_MISSES && !this.#hasAll(missed.edits);
+    const isRejecting = isDropping || this.#adapter.isReadOnly();
     if (this.isSynced && edits.length > 0 && isRejecting) this.failure ??= 'read-only';
 
     if (this.isSynced && !exchange.question) {
-      if (this.#options.wantedVersion() !== undefined) this.#ask();
+      if (this.#options.wantedVersion() !== undefined) this.#ask([]);
       else if (edits.length > 0 && !this.failure) this.#checkSoon(edits);
     }
 
@@ -91,6 +93,10 @@ export class Connection {
 
   get awareness(): Awareness | null {
     return this.#adapter.provider.awareness;
+  }
+
+  get hasSocket(): boolean {
+    return this.#adapter.isOpen();
   }
 
   /** Whether the server has accepted the login, on a socket that is still open. */
@@ -119,8 +125,8 @@ export class Connection {
   /** The provider's own request is the first question. */
   #newExchange(): Exchange {
     const question = { edits: [], version: this.#options.wantedVersion() };
-    const state = { hasAsked: false, hasAnswered: false, isCheckDue: false, missCount: 0 };
-    return { receipt: Y.emptySnapshot, question, ...state };
+    const state = { hasAsked: false, hasAnswered: false, isCheckDue: false };
+    return { receipt: Y.emptySnapshot, question, missed: { edits: [], count: 0 }, ...state };
   }
 
   #onSync(decoder: decoding.Decoder): void {
@@ -152,7 +158,8 @@ export class Connection {
     exchange.question = undefined;
     if (!question) return;
 
-    exchange.missCount = this.#hasAll(question.edits) ? 0 : exchange.missCount + 1;
+    if (this.#hasAll(exchange.missed.edits)) exchange.missed = { edits: question.edits, count: 0 };
+    if (!this.#hasAll(question.edits)) exchange.missed.count += 1;
     if (question.version !== undefined) this.#options.onDownloaded(question.version);
   }
 
@@ -183,14 +190,14 @@ export class Connection {
       exchange.isCheckDue = false;
       if (this.#isClosed || exchange !== this.#exchange || exchange.question) return;
       if (this.#hasAll(edits) || !this.isLive) this.#options.onChange();
-      else this.#ask();
+      else this.#ask(edits);
     });
   }
 
   /** Asks for the end of each unconfirmed insertion. The answer also lists every deletion. */
-  #ask(): void {
+  #ask(overdue: Edits[]): void {
     const edits = this.#options.unconfirmed();
-    this.#exchange.question = { edits, version: this.#options.wantedVersion() };
+    this.#exchange.question = { edits: overdue, version: this.#options.wantedVersion() };
 
     const clocks = Y.decodeStateVector(Y.encodeStateVector(this.#options.doc));
     for (const [client, end] of edits.flatMap(({ sv }) => [...sv])) {

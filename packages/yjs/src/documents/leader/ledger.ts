@@ -20,7 +20,7 @@ interface Edit extends Row {
   readonly isStored: boolean;
 }
 
-/** One transaction. An edit's row is deleted only together with storing its content elsewhere. */
+/** What is to be written. A row is deleted only once its content is stored elsewhere. */
 interface Changes {
   /** Updates that the server has. */
   readonly copies: Uint8Array[];
@@ -37,20 +37,22 @@ export class Ledger {
   /** The version that the document has in memory, and the one that it has on the disk. */
   version: Version | undefined;
   storedVersion: Version | undefined;
-  isDamaged = false;
   readonly #options: LedgerOptions;
   /** The unconfirmed edits, by their rows' ids. */
   readonly #edits = new Map<string, Edit>();
   /** The rows of copies that the document includes, by id. */
-  readonly #copies = new Map<string, RowKey>();
+  readonly #copies = new Map<string, { key: RowKey; bytes: number }>();
   #changes = noChanges();
   #writing: Changes | undefined;
   /** Whether the disk has edits that could not be read yet. */
   #hasUnreadEdits: boolean;
   #loading = Promise.resolve();
+  #isDamaged = false;
   #readError: string | undefined;
   #writeError: string | undefined;
   #isClosed = false;
+  /** Also stops a write that is under way. */
+  #isDiscarded = false;
 
   constructor(options: LedgerOptions) {
     this.#options = options;
@@ -109,6 +111,7 @@ export class Ledger {
   }
 
   discard(): void {
+    this.#isDiscarded = true;
     this.#isClosed = true;
   }
 
@@ -149,13 +152,23 @@ export class Ledger {
   }
 
   get error(): string | undefined {
-    const damage = this.isDamaged ? damaged(this.#options.name) : undefined;
+    const damage = this.#isDamaged ? damaged(this.#options.name) : undefined;
     return this.#writeError ?? this.#readError ?? damage;
   }
 
   get #obsoleteIds(): Set<string> {
     const keys = [...this.#changes.obsolete, ...(this.#writing?.obsolete ?? [])];
     return new Set(keys.map(([, , id]) => id));
+  }
+
+  /** Rows keep deleted content, so a value that is replaced again and again would fill the disk. */
+  #isBloated(added: Uint8Array[]): boolean {
+    const sizes = [...this.#copies.values()].map(({ bytes }) => bytes);
+    const total = [...sizes, ...added.map(({ length }) => length)].reduce(
+      (sum, size) => sum + size,
+      0,
+    );
+    return sizes.length >= MAX_ROWS || total > 1.5 * Math.max(MIN_BLOAT_BYTES, ...sizes);
   }
 
   async #read(isFirst: boolean): Promise<void> {
@@ -181,9 +194,9 @@ export class Ledger {
   #readCopy({ key, update }: Row): void {
     try {
       this.#options.apply(update, false);
-      this.#copies.set(key[2], key);
+      this.#copies.set(key[2], { key, bytes: update.length });
     } catch {
-      this.isDamaged = true;
+      this.#isDamaged = true;
     }
   }
 
@@ -192,7 +205,7 @@ export class Ledger {
       this.#options.apply(row.update, true);
       this.addEdit(row, { isStored: true });
     } catch {
-      this.isDamaged = true;
+      this.#isDamaged = true;
       this.#changes.damaged.push(row);
       this.#changes.obsolete.push(row.key);
     }
@@ -220,21 +233,29 @@ export class Ledger {
     this.#changes = noChanges();
     this.#writing = changes;
 
-    const replaced = this.#copies.size >= MAX_ROWS ? [...this.#copies.values()] : [];
+    const replaced = this.#isBloated(copies)
+      ? [...this.#copies.values()].map(({ key }) => key)
+      : [];
     const update = replaced.length > 0 ? encodeState() : copies.length > 0 && mergeUpdates(copies);
     const key = newRowKey(name, generation);
     try {
-      await store.writeTo(name, generation, (tables) => {
-        if (update) tables.copies.put(update, key);
-        for (const row of damaged) tables.copies.put(row.update, row.key);
-        for (const row of merged) tables.edits.put(row.update, row.key);
-        for (const each of replaced) tables.copies.delete(each);
-        for (const each of obsolete) tables.edits.delete(each);
-        if (version !== this.storedVersion) tables.versions.put(version, [name, generation]);
-      });
+      await this.#put('copies', update ? [...damaged, { key, update }] : damaged);
+      await this.#put('edits', merged);
+      // This waits for the rows that replace these. If a page closes in the middle of one
+      // transaction with both, WebKit applies only the deletions.
+      await Promise.all([this.#delete('copies', replaced), this.#delete('edits', obsolete)]);
+      if (version !== this.storedVersion && !this.#isDiscarded) {
+        await store.write(['versions'], ({ versions }) =>
+          versions.put(version, [name, generation]),
+        );
+      }
+
+      // This leader may have been hung during a removal.
+      const latest = await store.generationOf(name);
+      if (generation < latest) store.deleteVoidRows(name, latest);
 
       for (const [, , id] of replaced) this.#copies.delete(id);
-      if (update) this.#copies.set(key[2], key);
+      if (update) this.#copies.set(key[2], { key, bytes: update.length });
       this.storedVersion = version;
       this.#writeError = undefined;
     } catch (error) {
@@ -244,6 +265,20 @@ export class Ledger {
 
     this.#writing = undefined;
     onChange();
+  }
+
+  async #put(table: 'copies' | 'edits', rows: readonly Row[]): Promise<void> {
+    if (rows.length === 0 || this.#isDiscarded) return;
+    await this.#options.store.write([table], (tables) => {
+      for (const { key, update } of rows) tables[table].put(update, key);
+    });
+  }
+
+  async #delete(table: 'copies' | 'edits', keys: readonly RowKey[]): Promise<void> {
+    if (keys.length === 0 || this.#isDiscarded) return;
+    await this.#options.store.write([table], (tables) => {
+      for (const key of keys) tables[table].delete(key);
+    });
   }
 }
 
@@ -260,3 +295,4 @@ function combine(earlier: Changes, later: Changes): Changes {
 
 /** Beyond this many rows of edits or of copies, they are merged into one. */
 const MAX_ROWS = 200;
+const MIN_BLOAT_BYTES = 2 ** 16;

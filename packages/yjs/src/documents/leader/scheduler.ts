@@ -1,6 +1,6 @@
-import { MAX_CONNECTED_DOCUMENTS, MAX_TURNS, SWEEP_MS } from '../limits.ts';
+import { MAX_CONNECTED_DOCUMENTS, MAX_TURNS } from '../limits.ts';
 import type { Progress } from '../protocol.ts';
-import { failedTo } from '../storage-errors.ts';
+import { damaged, failedTo } from '../storage-errors.ts';
 import { ANY_GENERATION, type DocumentStore } from '../store.ts';
 import { Backlog } from './backlog.ts';
 import type { Providers } from './providers.ts';
@@ -102,7 +102,8 @@ export class Scheduler {
   }
 
   reconnect({ force }: { readonly force: boolean }): void {
-    if (force || ![...this.#sessions.values()].some(({ isLive }) => isLive)) this.#disconnect();
+    if (force || ![...this.#sessions.values()].some(({ hasSocket }) => hasSocket))
+      this.#disconnect();
     this.#backlog.forgive();
     this.#changed();
   }
@@ -124,6 +125,11 @@ export class Scheduler {
   progress(): Progress {
     this.#review();
     const backlog = this.#backlog;
+    // Damage stays worth reporting, but a failure does not once nothing is left to retry.
+    for (const [name, error] of this.#errors) {
+      if (!this.#isCurrent(name) && error !== damaged(name)) this.#errors.delete(name);
+    }
+
     const [documentError] = this.#errors.values();
     return {
       notUploaded: [...backlog.uploads].sort(),
@@ -131,7 +137,7 @@ export class Scheduler {
       notStored: [...this.#sessions].flatMap(([name, { ledger }]) =>
         ledger.isSecuring ? name : [],
       ),
-      refused: backlog.refused.filter((name) => backlog.has(name) || this.#sessions.has(name)),
+      refused: backlog.refused.filter((name) => this.#isCurrent(name)),
       connected: [...this.#seated].filter((name) => this.#sessions.get(name)?.isSynced),
       storageError: documentError ?? this.#surveyError,
     };
@@ -192,8 +198,10 @@ export class Scheduler {
   #review(): void {
     if (this.#isClosed) return;
     const loaded = [...this.#sessions.values()].filter(({ isLoaded }) => isLoaded);
-    const open = loaded.filter(({ isOpen }) => isOpen).slice(0, MAX_CONNECTED_DOCUMENTS);
-    this.#seated = new Set(open.map(({ name }) => name));
+    const open = loaded.filter(({ isOpen }) => isOpen);
+    open.sort((one, other) => other.openedAt - one.openedAt);
+    const names = open.map(({ name }) => name);
+    this.#seated = new Set(names.slice(0, MAX_CONNECTED_DOCUMENTS));
 
     let wasRefused = false;
     for (const session of loaded) {
@@ -203,22 +211,22 @@ export class Scheduler {
     // A socket keeps the cookie that it was opened with, so the next attempt needs a new one.
     if (wasRefused && !this.#hasConnections) this.#options.providers.stop();
 
-    this.#startTurns();
+    this.#startTurns(names.slice(MAX_CONNECTED_DOCUMENTS));
     for (const session of loaded) this.#place(session);
   }
 
   #reviewTurn({ name, hasWork, isLive }: Session): void {
     if (this.#seated.has(name) || !hasWork || this.#backlog.isResting(name)) {
-      if (this.#turns.delete(name) && !hasWork) this.#backlog.onTurnFinished(name);
+      if (this.#turns.delete(name) && !hasWork) this.#backlog.onTurnFinished();
     } else if (isLive && !this.#turns.has(name)) {
       // The document has just been closed, and its last edits are on their way.
       this.#startTurn(name);
     }
   }
 
-  #startTurns(): void {
+  #startTurns(unseated: readonly string[]): void {
     const { uploads } = this.#backlog;
-    for (const name of this.#backlog.due()) {
+    for (const name of this.#backlog.due(unseated)) {
       const session = this.#sessions.get(name);
       const isServed = this.#turns.has(name) || this.#seated.has(name);
       if (isServed || (session && !session.hasWork)) continue;
@@ -238,8 +246,7 @@ export class Scheduler {
   }
 
   #startTurn(name: string): void {
-    // A server that is slow to load a document gets longer each time, or it might never finish.
-    this.#turns.set(name, performance.now() + SWEEP_MS * 2 ** this.#backlog.stallsOf(name));
+    this.#turns.set(name, performance.now() + this.#backlog.turnMs);
     this.#sessionOf(name);
   }
 
@@ -250,6 +257,10 @@ export class Scheduler {
     if (stalled === undefined) return false;
     this.#backlog.onStalled(stalled);
     return this.#turns.delete(stalled);
+  }
+
+  #isCurrent(name: string): boolean {
+    return this.#backlog.has(name) || this.#sessions.has(name);
   }
 
   #isOverdue(name: string): boolean {
@@ -278,7 +289,6 @@ export class Scheduler {
 
     // Without a backoff, a document that cannot be read or stored would get its next turn at once.
     if (ledger.hasFailed && this.#backlog.has(name)) this.#backlog.onFailure(name, 'error');
-    else if (!ledger.isDamaged && !this.#backlog.has(name)) this.#errors.delete(name);
     this.#sessions.delete(name);
     session.close();
     this.#changed();

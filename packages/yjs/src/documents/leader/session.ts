@@ -27,6 +27,8 @@ export class Session {
   readonly ledger: Ledger;
   readonly cursors: CursorRelay;
   isLoaded = false;
+  /** When a tab last opened it. */
+  openedAt = 0;
   readonly #doc = new Y.Doc();
   readonly #host: SessionHost;
   readonly #loaded: Promise<void>;
@@ -38,6 +40,7 @@ export class Session {
   /** At least the document's size. It overstates that, because it counts deleted content. */
   #bytes = 0;
   #holdCount = 0;
+  #hasSynced = false;
 
   /** @param generation - The lowest that it can have, in case the disk cannot be read. */
   constructor(name: string, generation: number, host: SessionHost) {
@@ -75,6 +78,7 @@ export class Session {
     const update = Y.encodeStateAsUpdate(this.#doc, stateVector);
     const snapshot = Y.encodeSnapshot(Y.snapshot(this.#doc));
     this.#readers.set(client, send);
+    this.openedAt = performance.now();
     const { generation, hasEdits } = this.ledger;
     send({ type: 'opened', generation, update, snapshot, isEdit: hasEdits });
     this.cursors.onJoin(client);
@@ -99,6 +103,7 @@ export class Session {
     const { backlog } = this.#host;
     const connection = this.#connection;
 
+    this.#hasSynced ||= this.isSynced;
     if (connection) ledger.confirm(connection.receipt);
     if (ledger.isPending) backlog.uploads.add(name);
     else backlog.uploads.delete(name);
@@ -181,11 +186,16 @@ export class Session {
 
   /** Whether it has something to upload or download. */
   get hasWork(): boolean {
-    return this.isLoaded && (this.ledger.hasEdits || this.#wantedVersion !== undefined);
+    const isDue = this.ledger.hasEdits || this.#wantedVersion !== undefined;
+    return this.isLoaded && (isDue || (this.isOpen && !this.#hasSynced));
   }
 
   get hasProvider(): boolean {
     return this.#connection !== undefined;
+  }
+
+  get hasSocket(): boolean {
+    return this.#connection?.hasSocket ?? false;
   }
 
   get isLive(): boolean {

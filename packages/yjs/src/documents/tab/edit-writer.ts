@@ -33,7 +33,7 @@ export class EditWriter {
     this.#retry?.cancel();
     this.#writeCount += 1;
     store
-      .write(({ edits }) => all.map(({ key, update }) => edits.put(update, key)))
+      .write(['edits'], ({ edits }) => all.map(({ key, update }) => edits.put(update, key)))
       .then(
         () => this.#onWritten(),
         (error: unknown) => this.#onRejected(all, error),

@@ -58,6 +58,10 @@ export class LeaderLink {
     this.#unsubscribe();
   }
 
+  get isAttached(): boolean {
+    return this.#attachment !== undefined;
+  }
+
   get hasLeader(): boolean {
     return this.#resource.getSnapshot().status === 'ready';
   }

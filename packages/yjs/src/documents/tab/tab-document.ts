@@ -42,8 +42,11 @@ export class TabDocument {
   readonly #writer: EditWriter;
   #generation = ANY_GENERATION;
   #readError: string | undefined;
-  /** Requests that wait for the generation. Unset once the document has loaded. */
+  #isLoaded = false;
+  /** Sends the edits so far. Unset once the document has loaded, and a leader is listening. */
   #waiting: (() => void)[] | undefined = [];
+  /** Whether the app is in a transaction, whose `update` event is yet to come. */
+  #isEditing = false;
   /** This task's edits, which become one row. */
   readonly #batch: Uint8Array[] = [];
   /** The number of the last edit's request, which is `Infinity` while that waits. */
@@ -67,6 +70,8 @@ export class TabDocument {
 
     guardListeners(doc, awareness);
     doc.on('update', (update, origin) => origin !== this && this.#onEdit(update));
+    doc.on('beforeTransaction', ({ origin }) => (this.#isEditing ||= origin !== this));
+    doc.on('afterAllTransactions', () => (this.#isEditing = false));
     doc.on('destroy', () => this.#onDestroy());
     awareness.on('update', (_changes: unknown, origin: unknown) => {
       if (origin !== this && origin !== 'timeout') this.#sendCursor();
@@ -79,7 +84,10 @@ export class TabDocument {
   /** Starts over with a leader that may know nothing of this document. */
   attach(): void {
     this.isAttached = false;
-    if (this.#waiting) return;
+    if (this.#waiting) {
+      this.#begin();
+      return;
+    }
 
     if (this.isClosed) {
       // Its edits may build on another tab's, which the last leader has taken along.
@@ -160,11 +168,18 @@ export class TabDocument {
       this.#readError = failedTo('read', error);
     }
 
-    const waiting = this.#waiting ?? [];
-    this.#waiting = undefined;
-    if (!this.isClosed) this.#sendOpen();
-    for (const send of waiting) send();
+    this.#isLoaded = true;
+    this.#begin();
     this.#owner.onChange();
+  }
+
+  #begin(): void {
+    const waiting = this.#waiting;
+    if (!waiting || !this.#isLoaded || !this.#owner.link.isAttached) return;
+
+    this.#waiting = undefined;
+    for (const send of waiting) send();
+    if (!this.isClosed) this.#sendOpen();
   }
 
   #applyRow(update: Uint8Array): void {
@@ -250,9 +265,11 @@ export class TabDocument {
     this.isClosed = true;
     this.#flush();
 
-    // No answer to `open` counts from now on, so the leader gets everything instead.
-    if (this.#awaited === 'opened') {
+    // Neither an answer to `open` nor the `update` event of an observer that has closed the document
+    // comes from now on, so the leader gets everything instead.
+    if (this.#awaited === 'opened' || this.#isEditing) {
       this.#awaited = undefined;
+      this.#isCleared &&= !this.#isEditing;
       this.#shareAll();
     }
     this.#owner.link.send({ type: 'close', name, client });

@@ -163,7 +163,7 @@ export class Tab {
 
   #refresh(): void {
     const ahead: string[] = [];
-    const connecting: string[] = [];
+    const connecting = new Set<string>();
     let storageError: string | undefined;
     for (const document of this.#documents.values()) {
       const { name, isAttached, isClosed } = document;
@@ -173,14 +173,19 @@ export class Tab {
       }
 
       const isConnected = isAttached && this.#connected.has(name) && this.#link?.hasLeader;
-      if (!isClosed && !isConnected) connecting.push(name);
+      if (!isClosed && !isConnected) connecting.add(name);
       if (document.isAhead) ahead.push(name);
       storageError ??= document.storageError;
     }
 
     const started = this.#hasReport ? 'ready' : 'starting';
     const status = this.store.isForgotten ? 'forgotten' : started;
-    this.#snapshots.update(this.#progress, { status, ahead, connecting, storageError });
+    this.#snapshots.update(this.#progress, {
+      status,
+      ahead,
+      connecting: [...connecting],
+      storageError,
+    });
     this.#isStale = false;
   }
 }

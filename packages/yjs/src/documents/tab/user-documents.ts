@@ -8,6 +8,7 @@ import {
   hasTabs,
   SYSTEM_CLOCK,
   setDeadline,
+  UnloadPrompt,
 } from '@doyen/core/internal';
 import { callGuarded } from '../../provider/guard-listeners.ts';
 import { MAX_OPEN_DOCUMENTS } from '../limits.ts';
@@ -39,8 +40,8 @@ export class UserDocuments {
   readonly #database: string;
   readonly #resource: Resource;
   readonly #subscribers = new Set<Subscriber>();
+  readonly #prompt = new UnloadPrompt();
   #tab: Tab;
-  #isAtRisk = false;
 
   constructor(database: string, resource: Resource) {
     this.#database = database;
@@ -65,11 +66,9 @@ export class UserDocuments {
     const entries = checkVersions(versions);
     const tab = this.#use('keepOffline()');
 
-    const written = tab.store.write(({ listed }) => {
-      listed.clear();
-      for (const [name, version] of entries) listed.put(version, name);
-    });
-    await written.catch(failure('keepOffline(): the list could not be stored'));
+    await tab.store
+      .setListed(entries)
+      .catch(failure('keepOffline(): the list could not be stored'));
     await withinPatience((signal) => tab.request({ type: 'survey' }, signal));
   }
 
@@ -112,12 +111,12 @@ export class UserDocuments {
 
   #subscribe(listener: Subscriber['listener']): () => void {
     checkValue('listener', listener, FUNCTION, 'subscribe()');
-    const seen = this.#tab.snapshot;
-    listener(seen);
-    if (!hasTabs()) return () => undefined;
-
-    const subscriber = { listener, seen, release: this.#tab.retain() };
+    // Retaining comes first, or an idle tab would pass off its last snapshot as current.
+    const release = hasTabs() ? this.#tab.retain() : () => undefined;
+    const subscriber = { listener, seen: this.#tab.snapshot, release };
     this.#subscribers.add(subscriber);
+    callGuarded(listener, [subscriber.seen]);
+
     return () => {
       if (this.#subscribers.delete(subscriber)) subscriber.release();
     };
@@ -137,14 +136,8 @@ export class UserDocuments {
 
     // Edits that are on the disk need no prompt, even offline.
     const { storageError, notUploaded } = this.#tab.snapshot;
-    const isAtRisk = storageError !== undefined && notUploaded.length > 0;
-    if (isAtRisk === this.#isAtRisk) return;
-    this.#isAtRisk = isAtRisk;
-    if (isAtRisk) globalThis.addEventListener?.('beforeunload', this.#prompt);
-    else globalThis.removeEventListener?.('beforeunload', this.#prompt);
+    this.#prompt.isArmed = storageError !== undefined && notUploaded.length > 0;
   }
-
-  readonly #prompt = (event: Event): void => event.preventDefault();
 
   #use(operation: string): Tab {
     if (!hasTabs()) {
@@ -171,10 +164,10 @@ async function upload(tab: Tab): Promise<void> {
   if (tab.store.isForgotten) return;
 
   // The lists omit what the leader cannot read, such as a newer release's database. Without a
-  // leader, only the disk knows of closed documents.
+  // leader, only the disk knows of closed documents. A full one keeps rows that are uploaded.
   const unreadable = failure('forget(): the copies may have edits, but could not be read');
   const stored = hasIndexedDb() ? await tab.store.survey().catch(unreadable) : undefined;
-  const unreported = hasAnswer ? [] : (stored?.edits.keys() ?? []);
+  const unreported = hasAnswer && tab.snapshot.storageError ? [] : (stored?.edits.keys() ?? []);
   const { size } = new Set([...tab.snapshot.notUploaded, ...unreported]);
   if (size === 0) return;
 

@@ -24,8 +24,10 @@ export const IDLE = {
 };
 
 /** Polls with a generous deadline, which only guards against hanging. */
-export const eventually = <Value>(read: () => Value, timeout = 30_000) =>
-  expect.poll(() => read(), { timeout, interval: 50 });
+export const eventually = <Value>(
+  read: () => Value,
+  timeout = 30_000,
+): ReturnType<typeof expect.poll<Value>> => expect.poll(() => read(), { timeout, interval: 50 });
 
 /** Checks that something does not happen. A slow machine can only make this miss a fault. */
 export async function expectToStay(read: () => unknown, expected: unknown, forMs = 1500) {
