@@ -34,7 +34,6 @@ function itWorksOffline(start: Start): void {
       await eventually(() => tab.words('list')).toEqual(['bread', 'cheese', 'olives']);
     }
     await untilStored(follower, ['bread', 'cheese', 'olives']);
-    // Of a transaction that a closing tab commits, WebKit applies the deletions but not the writes.
     await home.release(follower).close();
     await home.release(leader).close();
 
@@ -42,6 +41,18 @@ function itWorksOffline(start: Start): void {
     await home.start(later);
     expect(await later.open('list')).toEqual(['bread', 'cheese', 'olives']);
     await eventually(later.snapshot).toEqual({ ...IDLE, notUploaded: ['list'] });
+  });
+
+  // Of a transaction that a closing tab commits, WebKit applies the deletions but not the writes.
+  it('Y70: the only tab takes no stored edit along when it closes', async () => {
+    const home = await start();
+    const tab = await home.tabWith('list');
+    home.goOffline();
+    await tab.type('list', 'cheese');
+    await untilStored(tab, ['cheese']);
+    await home.release(tab).close();
+
+    expect(await (await home.tab()).open('list')).toEqual(['cheese']);
   });
 }
 
