@@ -186,3 +186,15 @@ it('Y72: a server that takes 22 s to answer still gets through a list', async ()
   await browser.sim.run(100_000);
   expect(page.snapshot.notDownloaded.length).toBeLessThanOrEqual(32);
 });
+
+it('Y70: an unchanged list writes nothing, which a last keystroke would have to wait for', async () => {
+  const browser = new SimulatedBrowser();
+  browser.goOffline();
+  const [page] = await browser.addReady(1);
+  await browser.settle(page.notes.keepOffline({ a: 1, b: 2 }));
+
+  browser.disk.isFull = true;
+  await browser.settle(page.notes.keepOffline({ a: 1, b: 2 }));
+  const changed = browser.settle(page.notes.keepOffline({ a: 1, b: 3 }));
+  await expect(changed).rejects.toMatchObject({ code: 'save-failed' });
+});
