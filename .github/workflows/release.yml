@@ -18,10 +18,10 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           package-manager-cache: false
@@ -32,7 +32,7 @@ jobs:
               { echo "::error file=$file::Set repository.url. See docs/internals/RELEASING.md."; exit 1; }
           done
       - run: npm run pack
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: tarballs
           path: release/*.tgz
@@ -50,12 +50,12 @@ jobs:
     steps:
       - name: Look up npm's default registry
         run: echo "REGISTRY=$(npm config get registry)" >> "$GITHUB_ENV"
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           registry-url: ${{ env.REGISTRY }}
           package-manager-cache: false
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: tarballs
           # In the working directory, a planted .npmrc could redirect the token.
