@@ -16,18 +16,31 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { createServer } from 'vite';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { launchHeadless } from '../../test-support/browsers/chromium-fixture.ts';
 import { command, superviseGroup } from '../../test-support/programs/command.mjs';
 import { tool } from '../../test-support/programs/workspace.mjs';
 import { readSnippet } from '../../test-support/snippet.mjs';
 import { files, root } from '../../test-support/source.ts';
 import { readManifest } from '../release/manifest.mjs';
 import { commit, createRepository } from '../test/repository.ts';
-import { createProject, entryPoints, PACKAGES, quiet, run, succeed } from './project.ts';
+import {
+  createProject,
+  entryPoints,
+  NPM_11,
+  NPM_12,
+  PACKAGES,
+  printedArguments,
+  quiet,
+  run,
+  succeed,
+} from './project.ts';
+import { expectFailover, JOB } from './readme-job.ts';
 
 /** A busy machine needs several times as long as the half minute of an idle one. */
 const INSTALL_MS = 280_000;
 const { version } = readManifest(root);
+const ALLOW_GIT = printedArguments('README.md', 'npm config set');
+const INSTALL = printedArguments('README.md', 'npm install git+');
+const SIGNALING = printedArguments('docs/guide/deployment.md', 'npx ');
 
 const scratch = realpathSync(mkdtempSync(path.join(tmpdir(), 'doyen-git-')));
 const repository = path.join(scratch, 'doyen');
@@ -35,7 +48,7 @@ const repository = path.join(scratch, 'doyen');
 beforeAll(() => createRepository(repository, [...files, '.gitignore', '.gitattributes']));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
-describe.each(['npm@10.9.11', 'npm@11.19.1'])('%s', (release) => {
+describe.each([NPM_11, NPM_12])('%s', (release) => {
   const project = path.join(scratch, release);
   const write = (file: string, text: string) => writeFileSync(path.join(project, file), text);
   const npm = (cwd: string, ...args: string[]) =>
@@ -44,14 +57,21 @@ describe.each(['npm@10.9.11', 'npm@11.19.1'])('%s', (release) => {
       limitMs: INSTALL_MS,
     });
 
+  async function createApp(folder: string): Promise<string> {
+    await succeed(command('npx', ['-y', release, ...ALLOW_GIT], quiet(createProject(folder))));
+    return folder;
+  }
+
+  /** `npx` is `npm exec`, which lets the test choose the version. */
+  const npx = ['-y', release, 'exec', '--offline', '--'];
   let firstNpx: { output: string };
 
   beforeAll(async () => {
-    await succeed(npm(createProject(project), 'install', urlOf(repository)));
-    const exec = ['exec', '--offline', '--', '@doyen/signaling', '--version'];
-    firstNpx = await command('npx', ['-y', release, ...exec], quiet(project));
+    const args = INSTALL.map((arg) => arg.replace('git+file:///path/to/doyen', urlOf(repository)));
+    await succeed(npm(await createApp(project), ...args));
+    firstNpx = await command('npx', [...npx, ...SIGNALING, '--version'], quiet(project));
     // Every test thereby also shows that a later installation keeps the links.
-    const others = ['react@19', 'yjs@13', 'pg@8', '@types/react@19', '@types/node@20'];
+    const others = ['react@19', 'yjs@13', 'pg@8', '@types/react@19', '@types/node@26'];
     await succeed(npm(project, 'install', ...others));
   }, 2 * INSTALL_MS);
 
@@ -91,7 +111,7 @@ describe.each(['npm@10.9.11', 'npm@11.19.1'])('%s', (release) => {
 
   test("runs the README's job under Vite, which fails over and builds", async () => {
     write('index.html', '<script type="module" src="/main.ts"></script>');
-    write('main.ts', readSnippet('README.md', 'checkMail'));
+    write('main.ts', JOB);
     const server = await createServer({
       root: project,
       configFile: false,
@@ -100,17 +120,7 @@ describe.each(['npm@10.9.11', 'npm@11.19.1'])('%s', (release) => {
     });
     onTestFinished(() => server.close());
     const url = (await server.listen()).resolvedUrls?.local[0] ?? '';
-
-    const browser = await launchHeadless();
-    onTestFinished(() => browser.close());
-    const context = await browser.newContext();
-    await context.route('**/api/mail', (route) => route.fulfill({ json: [] }));
-    const [first, second] = [await context.newPage(), await context.newPage()];
-    await Promise.all([first.waitForRequest('**/api/mail'), first.goto(url)]);
-    await Promise.all([
-      second.waitForRequest('**/api/mail'),
-      second.goto(url).then(() => first.close()),
-    ]);
+    await expectFailover(url);
 
     await succeed(run(tool('vite', 'vite'), ['build'], project));
   });
@@ -129,16 +139,7 @@ describe.each(['npm@10.9.11', 'npm@11.19.1'])('%s', (release) => {
   });
 
   test('starts the signaling server with npx, without the registry', async () => {
-    // `npx` is `npm exec`, which lets the test choose the version.
-    const args = [
-      'exec',
-      '--offline',
-      '--',
-      '@doyen/signaling',
-      '--origins',
-      'http://localhost:5173',
-    ];
-    const server = spawn('npx', ['-y', release, ...args], {
+    const server = spawn('npx', [...npx, ...SIGNALING], {
       cwd: project,
       env: { ...process.env, HOST: '127.0.0.1', PORT: '0' },
       detached: true,
@@ -180,7 +181,7 @@ describe.each(['npm@10.9.11', 'npm@11.19.1'])('%s', (release) => {
     });
 
     test('upgrades, installs from the lockfile, and rolls back', async () => {
-      const app = createProject(path.join(scratch, `${release}-upgrade`));
+      const app = await createApp(path.join(scratch, `${release}-upgrade`));
       const versions = () =>
         PACKAGES.map((name) => readManifest(path.join(app, 'node_modules/@doyen', name)).version);
       const all = (expected: string) => PACKAGES.map(() => expected);
@@ -191,18 +192,27 @@ describe.each(['npm@10.9.11', 'npm@11.19.1'])('%s', (release) => {
       expect(versions()).toEqual(all('99.0.0'));
       await succeed(npm(app, 'ci'));
       expect(versions()).toEqual(all('99.0.0'));
+      // A team may use both versions with one lockfile.
+      const other = release === NPM_11 ? NPM_12 : NPM_11;
+      await succeed(command('npx', ['-y', other, 'ci', '--no-audit'], quiet(app)));
+      expect(versions()).toEqual(all('99.0.0'));
       await succeed(npm(app, 'install', current, '--legacy-peer-deps'));
       expect(versions()).toEqual(all(version));
     });
 
     test('is refused beside an older core, with advice that works', async () => {
-      const app = createProject(path.join(scratch, `${release}-older`));
+      const app = await createApp(path.join(scratch, `${release}-older`));
       mkdirSync(path.join(app, 'core'));
       writeFileSync(
         path.join(app, 'core/package.json'),
         '{"name":"@doyen/core","version":"0.1.0"}',
       );
       await succeed(npm(app, 'install', './core'));
+      // npm 12 runs a dependency's scripts only if the application has approved them.
+      if (release === NPM_12) {
+        const manifest = { ...readManifest(app), allowScripts: { [current]: true } };
+        writeFileSync(path.join(app, 'package.json'), JSON.stringify(manifest));
+      }
 
       const { code, output } = await npm(app, 'install', current);
       expect(output).toContain('Run `npm uninstall @doyen/core`');

@@ -1,20 +1,15 @@
 // @ts-check
-import { readdirSync } from 'node:fs';
 import path from 'node:path';
-import { readManifest } from './manifest.mjs';
-import { folders, packagesOf } from './packages.mjs';
+import { packagesOf } from './packages.mjs';
 
 /**
- * Explains how to install the tarballs in a folder.
+ * Explains how to install the tarballs.
  *
- * @param {string} folder
+ * @param {string[]} paths
  * @returns {string}
  */
-export function instructionsFor(folder) {
-  const tarballs = readdirSync(folder).map((file) => ({
-    name: file.split('-')[1] ?? '',
-    file: path.join(folder, file),
-  }));
+export function instructionsFor(paths) {
+  const tarballs = paths.map((file) => ({ name: path.basename(file).split('-')[1] ?? '', file }));
 
   const uses = {
     'a job or a socket among tabs': packagesOf('core'),
@@ -30,16 +25,9 @@ export function instructionsFor(folder) {
     return `For ${use}:\n\n  npm install ${files.join(' ')}`;
   });
 
-  // pnpm asks the registry for a package's dependency, even if the project has its tarball.
-  const required = folders.flatMap((each) => Object.keys(readManifest(each).dependencies ?? {}));
-  const overrides = tarballs
-    .filter(({ name }) => required.includes(`@doyen/${name}`))
-    .map(({ name, file }) => `  "@doyen/${name}": ${JSON.stringify(`file:${file}`)}`);
-
   return [
     '\nIn your project, run one of these commands.',
     ...commands,
-    'With pnpm, put this in pnpm-workspace.yaml first, and replace `npm install` with `pnpm add`:',
-    ['overrides:', ...overrides].join('\n'),
+    'With pnpm, Yarn or Bun, replace `npm install` with `pnpm add`, `yarn add` or `bun add`.',
   ].join('\n\n');
 }

@@ -6,6 +6,7 @@ import path from 'node:path';
  * @typedef {object} Manifest
  * @property {string} name
  * @property {string} version
+ * @property {string} [packageManager]
  * @property {Record<string, string>} [bin]
  * @property {Record<string, string>} [dependencies]
  * @property {Record<string, string>} [devDependencies]

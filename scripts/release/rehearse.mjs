@@ -72,10 +72,11 @@ async function publish() {
 async function startSignaling() {
   console.log('Starting the signaling server');
   const sandbox = new Sandbox();
-  // With the usual cache, npx would keep this build and run it in place of the real release.
+  // The usual cache would keep this build under the name and version of the real release.
   const cache = { npm_config_cache: path.join(sandbox.directory, 'cache') };
   const env = { ...registry.consumer, ...cache, HOST: '127.0.0.1', PORT: '0' };
-  const origin = await sandbox.serve('npx -y @doyen/signaling', env);
+  await sandbox.run('npm init -y && npm install @doyen/signaling', env);
+  const origin = await sandbox.serve('npx doyen-signaling', env);
   assert.equal((await fetch(`${origin}/readyz`)).status, 200);
 }
 
