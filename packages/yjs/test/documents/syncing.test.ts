@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import * as Y from 'yjs';
 import { runAs } from '../virtual-platform.ts';
-import { SimulatedBrowser, textOf } from './simulated-browser.ts';
+import { type Page, SimulatedBrowser, textOf } from './simulated-browser.ts';
 import { KINDS } from './simulated-server.ts';
 
 const numbered = (count: number) => Array.from({ length: count }, (_, index) => `d${index}`);
@@ -358,6 +358,24 @@ it('Y78: cleared site data is written again only for an edit or an accepted logi
   await browser.settle(reopened.whenLoaded);
   expect(textOf(reopened)).toBe('one two');
   await sim.runUntil(() => server.text('a') === 'one two');
+});
+
+it("Y78: a cleared tab passes on another tab's edit that no disk has", async () => {
+  const browser = new SimulatedBrowser();
+  const pages = await browser.addReady(2);
+  for (const page of pages) page.open('a');
+  await browser.sim.run(1000);
+  await browser.clearSiteData();
+  await browser.sim.run(1000);
+
+  browser.goOffline();
+  browser.disk.isFull = true;
+  const leader = browser.leader as Page;
+  leader.write([...leader.documents.keys()][0], 'milk');
+  await browser.sim.run(500);
+  browser.end(leader);
+  browser.goOnline();
+  await browser.sim.runUntil(() => browser.server.text('a') === 'milk');
 });
 
 it.each([false, true])('Y79: remove() closes every tab (full disk: %s)', async (isFull) => {

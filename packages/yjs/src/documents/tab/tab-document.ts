@@ -203,6 +203,9 @@ export class TabDocument {
     // A tab that never learned its generation would outlive every removal that it misses.
     if (this.#generation === ANY_GENERATION) this.#generation = notice.generation;
 
+    // Since a clearing, it may have received edits that only it has left.
+    if (this.#awaited === 'opened') this.#isCleared = false;
+
     const theirs = Y.decodeSnapshot(notice.snapshot);
     if (!covers(theirs, Y.snapshot(this.#doc))) this.#share(updateBeyond(theirs, this.#doc));
 
