@@ -1,5 +1,4 @@
 // Follows the library's hang timeout (B7d), which it does not expose.
-import type { MemberState } from './member.ts';
 
 /** The longer timeout of a leader that has replaced a hung one. It ends with that leader's term. */
 export interface Patience {
@@ -15,7 +14,7 @@ const PATIENCE_MS = 120_000;
 const DETECTION_WITHOUT_LOCKS_MS = 8_000;
 
 /** How long the others wait for this leader if it hangs now. */
-export function hangTimeoutOf({ patience }: MemberState): number {
+export function hangTimeoutOf({ patience }: { readonly patience?: Patience | undefined }): number {
   if (!navigator.locks) return DETECTION_WITHOUT_LOCKS_MS;
   return patience && Date.now() < patience.expiresAt ? patience.timeoutMs : HANG_TIMEOUT_MS;
 }
