@@ -31,6 +31,11 @@ export interface MemberRecord extends Weight, JobStatus {
   readonly hidden: boolean;
   /** JSON text, or '' for none. */
   readonly meta: string;
+  /**
+   * A JSON object with a later release's fields, as text. This node only passes it on, because the
+   * digest would not show that a relayed record has lost it (M11d).
+   */
+  readonly extra?: string;
 }
 
 /** Ranks a leader's side in a merge (E16). */
@@ -58,13 +63,16 @@ export function compareRecords(a: MemberRecord, b: MemberRecord): number {
   return (
     a.incarnation - b.incarnation ||
     RECORD_STATUSES.indexOf(a.status) - RECORD_STATUSES.indexOf(b.status) ||
-    compareContent(a, b)
+    compareContent(a, b) ||
+    compareText(a.extra ?? '', b.extra ?? '')
   );
 }
 
+type KnownField = Exclude<keyof MemberRecord, 'extra'>;
+
 /** Compares the alphabetically first differing field, so that property order does not matter. */
 function compareContent(a: MemberRecord, b: MemberRecord): number {
-  const fields = Object.keys(a) as (keyof MemberRecord)[];
+  const fields = Object.keys(a).filter((field) => field !== 'extra') as KnownField[];
   const [first] = fields.filter((field) => a[field] !== b[field]).sort();
   return first ? (a[first] < b[first] ? -1 : 1) : 0;
 }

@@ -5,6 +5,7 @@ import type { MemberRecord } from '../../../../../src/engines/mesh/machine/wire/
 /** How many unconnected nodes the peers gossip about. */
 const UNCONNECTED_NODES = 100;
 const METAS = ['', '{}', '"ü🙂"', JSON.stringify({ name: 'a'.repeat(200) })];
+const EXTRAS = ['{}', '{"a":1}', JSON.stringify({ name: 'a'.repeat(200) })];
 
 /** The compiler rejects a missing type or field. */
 type Makers = { [Type in Message['type']]: (peer: number) => Omit<Message<Type>, 'type'> };
@@ -119,6 +120,7 @@ export class Conversation {
       hasJob: dice.once(2),
       failedTurns: dice.below(3),
       meta: dice.pick(METAS),
+      ...(dice.once(4) && { extra: dice.pick(EXTRAS) }),
     };
   }
 

@@ -19,6 +19,8 @@ const [VERSION] = encode({ type: 'transfer', epoch: 1 });
 const BEAT = 11;
 const PING = 1;
 const RECORDS = 3;
+/** Stands for every other code, which the machine must skip without a violation (M11c). */
+const UNKNOWN_TYPE = 'unknown';
 /** All peers together send 500 messages per second. */
 const MESSAGE_MS = 2;
 /** The machine evicts every member within this time. */
@@ -40,7 +42,7 @@ class MachineTarget implements Target<Message> {
   constructor(dice: Dice) {
     this.#dice = dice;
     this.#talk = new Conversation(dice, PEERS);
-    this.types = this.#talk.types;
+    this.types = [...this.#talk.types, UNKNOWN_TYPE];
     this.#start();
   }
 
@@ -70,7 +72,7 @@ class MachineTarget implements Target<Message> {
     if (bytes[0] !== VERSION) return null;
     return effects.some(({ type }) => type === 'violation')
       ? null
-      : (this.types[Number(bytes[1])] ?? null);
+      : (this.types[Number(bytes[1])] ?? UNKNOWN_TYPE);
   }
 
   /** Drops all links and waits for the machine to evict every member. */

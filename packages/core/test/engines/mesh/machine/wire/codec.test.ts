@@ -3,18 +3,22 @@ import { describe, expect, it } from 'vitest';
 import {
   CodecError,
   fromBytes,
+  MAX_SKIPPED_BYTES,
   text,
   toBytes,
+  UnknownTypeError,
 } from '../../../../../src/engines/mesh/machine/wire/fields.ts';
 import type { Message } from '../../../../../src/engines/mesh/machine/wire/message.ts';
 import {
   decode,
   encode,
   MAX_BIRTH,
+  MAX_EXTRA_BYTES,
   MAX_STARTED_AT,
 } from '../../../../../src/engines/mesh/machine/wire/message.ts';
 import {
   CLAIM_REASONS,
+  compareRecords,
   RECORD_STATUSES,
 } from '../../../../../src/engines/mesh/machine/wire/record.ts';
 
@@ -104,17 +108,73 @@ describe('codec', () => {
     );
   });
 
-  it('M11: rejects a message that is truncated or has trailing bytes', async () => {
+  it('M11: rejects a message that is truncated', async () => {
     await fc.assert(
       fc.property(messages, (message) => {
         const whole = encode(message);
         for (let length = 0; length < whole.length; length++) {
           expect(() => decode(whole.subarray(0, length))).toThrow(CodecError);
         }
-        expect(() => decode(Uint8Array.of(...whole, 0))).toThrow(CodecError);
       }),
       { numRuns: 200 },
     );
+  });
+
+  it('M11c: skips any trailing bytes', async () => {
+    await fc.assert(
+      fc.property(messages, bytes, (message, tail) => {
+        expect(decode(Uint8Array.of(...encode(message), ...tail))).toEqual(message);
+      }),
+      { numRuns: 2000 },
+    );
+  });
+
+  it('M11c: skips at most 16 KiB, and does not keep those bytes in memory', () => {
+    const data = Uint8Array.of(1, 2);
+    const known = encode({ type: 'channel', channel: 'a', base: 0, sequence: 1, epoch: 0, data });
+    const unknown = known.slice(0, 2).fill(200, 1);
+    const pad = (head: Uint8Array, count: number) => Buffer.concat([head, Buffer.alloc(count)]);
+
+    const message = decode(pad(known, MAX_SKIPPED_BYTES)) as Message<'channel'>;
+    expect(new Uint8Array(message.data.buffer)).toEqual(data);
+    expect(() => decode(pad(unknown, MAX_SKIPPED_BYTES))).toThrow(UnknownTypeError);
+    for (const head of [known, unknown]) {
+      expect(() => decode(pad(head, MAX_SKIPPED_BYTES + 1))).toThrow('unknown bytes');
+    }
+  });
+
+  it('M11d: each record keeps its own extra, also if more fields follow', async () => {
+    const [self, other] = await fc.sample(record, { numRuns: 2 });
+    if (!self || !other) throw new Error('no samples');
+    const records = [other, { ...other, extra: '{"b":"é"}' }];
+    for (const message of [
+      { type: 'records', records },
+      { type: 'hello', fingerprint: 'f', known: true, self: { ...self, extra: '{}' }, records },
+    ] as const) {
+      expect(decode(Uint8Array.of(...encode(message), 7, 7))).toEqual(message);
+    }
+  });
+
+  it.each(['{', '7', `{"a":"${'x'.repeat(MAX_EXTRA_BYTES)}"}`])(
+    'M11d: an extra that is not a small JSON object is skipped, and not kept (%#)',
+    async (extra) => {
+      const records = await fc.sample(record, { numRuns: 1 });
+      const sent = encode({
+        type: 'records',
+        records: records.map((each) => ({ ...each, extra })),
+      });
+      expect(decode(sent)).toEqual({ type: 'records', records });
+    },
+  );
+
+  it('M2, M11d: extra orders only records that are otherwise equal', async () => {
+    for (const sample of await fc.sample(record, { numRuns: 5 })) {
+      const plain = { ...sample, hidden: false };
+      const grown = { ...plain, extra: '{}' };
+      const hidden = { ...plain, hidden: true };
+      expect([compareRecords(plain, grown), compareRecords(grown, plain)]).toEqual([-1, 1]);
+      expect([compareRecords(grown, hidden), compareRecords(hidden, grown)]).toEqual([-1, 1]);
+    }
   });
 
   it('M11: never reads outside the message in a shared buffer', async () => {

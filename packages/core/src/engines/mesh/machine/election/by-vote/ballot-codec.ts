@@ -28,7 +28,7 @@ import type { CandidateId } from './voter-record.ts';
 /** Encodes a voter message. See docs/internals/PROTOCOL.md for the layout. */
 export const encodeBallot = (message: BallotMessage): Uint8Array => toBytes(MESSAGE, message);
 
-/** Decodes exactly one voter message, or throws `CodecError`. */
+/** Decodes one voter message, or throws `CodecError`. */
 export function decodeBallot(bytes: Uint8Array): BallotMessage {
   if (bytes.length > MAX_BALLOT_BYTES) {
     throw new CodecError(`message exceeds ${MAX_BALLOT_BYTES} bytes`);

@@ -1,7 +1,7 @@
 import { isPlausible, violation } from '../../context.ts';
 import { broadcast, post } from '../../members/router.ts';
 import type { View } from '../../members/view.ts';
-import { CodecError } from '../../wire/fields.ts';
+import { CodecError, UnknownTypeError } from '../../wire/fields.ts';
 import type { MemberRecord } from '../../wire/record.ts';
 import { decodeBallot, encodeBallot } from './ballot-codec.ts';
 import type { BallotMessage } from './ballot-message.ts';
@@ -32,7 +32,7 @@ export class VoterMessages {
 
   /**
    * Decodes a message and checks its sender, epoch and group. If it is invalid, reports a violation
-   * and returns `null` (Q8).
+   * and returns `null` (Q8). A later release's type returns `null` without a violation (M11c).
    */
   read(bytes: Uint8Array, sender: MemberRecord, group: string, peer: string): BallotMessage | null {
     try {
@@ -41,6 +41,7 @@ export class VoterMessages {
       if (!problem) return message;
       violation(this.#view, peer, 'Q8', `"${message.type}" ${problem}`);
     } catch (error) {
+      if (error instanceof UnknownTypeError) return null;
       if (!(error instanceof CodecError)) throw error;
       violation(this.#view, peer, 'M11', `malformed ballot: ${error.message}`);
     }

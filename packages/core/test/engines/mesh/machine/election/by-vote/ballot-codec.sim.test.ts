@@ -72,13 +72,13 @@ describe('ballot codec', () => {
     expect(() => decodeBallot(padded)).toThrow(`message exceeds ${MAX_BALLOT_BYTES} bytes`);
   });
 
-  it('M11: rejects a voter message that is truncated or has trailing bytes', async () => {
+  it('M11, M11c: rejects a truncated voter message, and skips trailing bytes', async () => {
     for (const message of await fc.sample(ballots, { numRuns: 30, seed: 2 })) {
       const whole = encodeBallot(message);
       for (let length = 0; length < whole.length; length++) {
         expect(() => decodeBallot(whole.subarray(0, length))).toThrow(CodecError);
       }
-      expect(() => decodeBallot(Uint8Array.of(...whole, 0))).toThrow(CodecError);
+      expect(decodeBallot(Uint8Array.of(...whole, 7, 7))).toEqual(message);
     }
   });
 
