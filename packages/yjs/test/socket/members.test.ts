@@ -3,7 +3,7 @@ import { join, memory } from '@doyen/core';
 import * as fc from 'fast-check';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { sharedSocket } from '../../src/index.ts';
-import { CHANNEL, decode, encode, type Message } from '../../src/socket/messages.ts';
+import { ALL_SOCKETS, CHANNEL, decode, encode, type Message } from '../../src/socket/messages.ts';
 import { runAs } from '../virtual-platform.ts';
 import { SimulatedOffice, textOf } from './simulated-office.ts';
 
@@ -252,6 +252,39 @@ describe('invalid input', async () => {
     bob.write('b');
     await sim.run(1000);
     expect([bob.statuses, textOf({ doc: await office.document() })]).toEqual([['connected'], 'b']);
+  });
+
+  it.each(['ann', 'bob'])("Y40a: a later release's additions are skipped (on %s)", async (tab) => {
+    const office = new SimulatedOffice();
+    const { sim } = office;
+    for (const id of ['ann', 'bob']) sim.add(id);
+    const { engine } = sim.node(tab);
+    const send = engine.send.bind(engine);
+    const types = new Set<string>();
+    engine.send = (outgoing) => {
+      const message = outgoing.channel === CHANNEL && decode(outgoing.data as Uint8Array);
+      if (!message) return send(outgoing);
+
+      const sendAs = (content: object) => send({ ...outgoing, data: encode(content as Message) });
+      const grow = (part: object) => ({ ...part, addedLater: [1] });
+      types.add(message.type);
+      sendAs({ ...message, type: 'addedLater', id: ALL_SOCKETS });
+      return sendAs(
+        grow('writes' in message ? { ...message, writes: message.writes.map(grow) } : message),
+      );
+    };
+
+    const editors = await office.openAll('ann', 'bob');
+    for (const editor of editors) {
+      editor.write(editor.tab);
+      await sim.run(1000);
+    }
+    expect(types).toContain(tab === 'ann' ? 'message' : 'write');
+    expect(editors.map(textOf)).toEqual(['annbob', 'annbob']);
+    expect([tabsOf(office), editors.flatMap(({ closeCodes }) => closeCodes)]).toEqual([
+      ['ann'],
+      [],
+    ]);
   });
 
   it('Y41: a wrong call is a TypeError that shows the right one', async () => {

@@ -59,6 +59,8 @@ export async function readTopic(
       return;
     }
 
+    // Any other type is from a later release (L8a).
+    if (item.type !== 'gap') return;
     logged = undefined;
     listener.onGap();
   };
