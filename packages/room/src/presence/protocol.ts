@@ -22,11 +22,16 @@ export type Message =
 export const encode = (message: Message): Uint8Array =>
   new TextEncoder().encode(JSON.stringify(message));
 
-/** @throws if the bytes are not a valid message. */
-export function decode(bytes: Uint8Array): Message {
+/** Returns `null` for a later release's type. @throws if the bytes are not a valid message. */
+export function decode(bytes: Uint8Array): Message | null {
   if (bytes.length > MAX_PRESENCE_FRAME_BYTES) throw new RangeError('it is too large');
+  const json: unknown = JSON.parse(new TextDecoder().decode(bytes));
+  const { type } = Object(json);
+  const isKnown = schema.options.some(({ entries }) => entries.type.literal === type);
+  if (typeof type === 'string' && !isKnown) return null;
+
   // Without `abortEarly`, every two bytes of a malformed list would produce an error message.
-  return v.parse(schema, JSON.parse(new TextDecoder().decode(bytes)), { abortEarly: true });
+  return v.parse(schema, json, { abortEarly: true });
 }
 
 /** Returns a frozen copy. @throws TypeError, or DoyenError `invalid-value` or `too-large`. */

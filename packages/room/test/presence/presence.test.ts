@@ -170,6 +170,15 @@ it('P4a: an oversized initial value throws', async () => {
   expect(open).toThrow(expect.objectContaining({ code: 'too-large' }));
 });
 
+it("P4: a later release's types and fields are skipped", async () => {
+  const { sim, seenBy, inject } = await room(2);
+  const update = (x: number) => [sim.node('n2').instance, x, '', { x }, 'added later'];
+  inject('n2', 'n1', JSON.stringify({ type: 'frame', updates: [update(8)], addedLater: 1 }));
+  inject('n2', 'n1', JSON.stringify({ type: 'addedLater', updates: [update(9)] }));
+  await sim.run(1000);
+  expect([seenBy('n1'), codesOf(sim, 'n1', 'violation')]).toEqual([['n2:8'], []]);
+});
+
 it('P4: malformed and flooding messages are dropped', async () => {
   const { sim, on, seenBy, inject, frame } = await room(3);
   const deep = `{"x":${'['.repeat(3000)}${']'.repeat(3000)}}`;

@@ -11,17 +11,21 @@ const GARBAGE = [
   '["list"]',
   '["list",{"type":"absent","__proto__":{"polluted":1}}]',
   `${'['.repeat(100_000)}${']'.repeat(100_000)}`,
-  { type: 'constructor' },
+  { type: null },
   ...[5, '', '-1/a', '1e9/a', `${2 ** 52}/a`, '9999999999999999/a'].map((ballot) => ({
     type: 'nack',
     ballot,
   })),
   { type: 'prepare', ballot: '7/someone else', leader: 'a' },
+];
+
+const SKIPPED = [
+  { type: 'constructor' },
   // Each of these has a field that belongs to another type of message. If the first one's `ballot`
   // were used, every later ballot would be invalid.
   { type: 'absent', ballot: 'x' },
   { type: 'nack', ballot: '0/', voter: null },
-  { type: 'hello', profile: { revision: 99, version: 0, device: 'a', user: 'a', ballot: '0/' } },
+  { type: 'hello', profile: { revision: 99, version: 0, device: 'a', user: 'a', ballot: 'x' } },
 ];
 
 const HOSTILE_CHANGES = [
@@ -47,6 +51,15 @@ describe.each(MODES)('%s', (mode) => {
     expect(codesOf(sim, leader, 'violation')).toEqual(GARBAGE.map(() => 'R18'));
     expect(wire.packets).toEqual([]);
     expect(await add(leader, 'a')).toBe(1);
+  });
+
+  test("R18a: an unknown type, or another type's field, has no effect", async () => {
+    const { sim, add, leader, followers } = await room(mode);
+    const wire = new Wiretap(sim);
+    for (const content of SKIPPED) wire.inject(followers[0], leader, content);
+    await sim.run(1000);
+    expect(await add(leader, 'a')).toBe(1);
+    expect(sim.ids.flatMap((id) => codesOf(sim, id, 'violation'))).toEqual([]);
   });
 
   test('R18: an invalid patch is reported, and no part of it is applied or stored', async () => {

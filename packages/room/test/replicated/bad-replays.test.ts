@@ -28,7 +28,6 @@ test('R18: malformed replays, chunks and farewells are reported and ignored', as
   const badCalls = [
     { id: 2 ** 52 },
     { time: -1 },
-    { extra: 1 },
     ...[7, '', 'too long', 'a b c ', null].map((fingerprint) => ({ fingerprint })),
     { from: { ...from, user: 1 } },
     { from: { ...from, meta: 'x'.repeat(5000) } },

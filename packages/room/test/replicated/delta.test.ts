@@ -58,7 +58,9 @@ function expectExact(steps: readonly (readonly AnyCall[])[]): void {
   for (const calls of steps) {
     const next = calls.reduce(record, { ...base, step: base.step + 1, time: base.time + 1 });
     const update = { deltas: [createDelta(base, next)] };
-    const [, message] = parsePacket(JSON.stringify(['state', { type: 'fetched', ballot, update }]));
+    const message = parsePacket(
+      JSON.stringify(['state', { type: 'fetched', ballot, update }]),
+    )?.[1];
     const [delta] = (message as Message<'fetched'>).update.deltas;
     if (!delta) throw new Error('the delta is missing');
     expect(JSON.stringify(applyDelta(base, delta)) === JSON.stringify(next)).toBe(true);

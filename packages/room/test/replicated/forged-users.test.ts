@@ -171,14 +171,16 @@ describe('an admitted user with a modified page', () => {
 
   it('D27: cannot pass a call off as a timer', async () => {
     const { sim, tap, server, calls, replay, bob } = await attackedRoom({});
-    for (const message of [calls('bob'), replay(bob.node.instance, 'bob')]) {
-      const flagged = message.calls.map((call) => ({ ...call, isTimer: true }));
-      tap.inject('bob', SERVER_ID, { ...message, calls: flagged });
-      tap.inject('bob', SERVER_ID, { ...message, isTimer: true });
-    }
     await drive(sim, bob.actions.addLater('real'));
     await sim.run(1000);
-    expect(server.value).toEqual(['ada: first', 'bob: second', 'timer of bob: real']);
+
+    for (const [at, message] of [calls('bob'), replay(bob.node.instance, 'bob')].entries()) {
+      const flagged = message.calls.map((call) => ({ ...call, id: 50 + at, isTimer: true }));
+      tap.inject('bob', SERVER_ID, { ...message, calls: flagged, isTimer: true });
+      await sim.run(1000);
+    }
+    // The flags are dropped (R18a), so both calls run as Bob's own.
+    expect(server.value.slice(2)).toEqual(['timer of bob: real', 'bob: forged', 'bob: forged']);
   });
 
   it("R18: cannot make the server's own step invalid with metadata that grows when it is parsed", async () => {

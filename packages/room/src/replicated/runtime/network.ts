@@ -2,7 +2,7 @@ import type { Member } from '@doyen/core';
 import { type FeatureHost, REPLICATION_CHANNEL, SERVER_ID } from '@doyen/core/internal';
 import type { Message } from '../protocol/messages.ts';
 import { parsePacket } from '../protocol/schema.ts';
-import { decodeFrame, type Frame } from '../transfer/frames.ts';
+import { decodeFrame, type Frame, isFrame } from '../transfer/frames.ts';
 import { decodeUtf8, encodeUtf8 } from '../transfer/utf8.ts';
 import { checkVisitorPacket } from './visitor-limits.ts';
 
@@ -22,14 +22,21 @@ export function encodePacket(state: string, message: Message): Uint8Array {
   return data;
 }
 
-/** Parses the result of a transfer. @throws if it is not a message about this state. */
-export function decodeMessage(state: string, data: Uint8Array): Message {
-  const [name, message] = parsePacket(decodeUtf8(data));
+/**
+ * Parses the result of a transfer. Returns `null` for a later release's type of message.
+ *
+ * @throws if it is not a message about this state.
+ */
+export function decodeMessage(state: string, data: Uint8Array): Message | null {
+  const packet = parsePacket(decodeUtf8(data));
+  if (!packet) return null;
+
+  const [name, message] = packet;
   if (name !== state) throw new Error('a transfer contains a message about another state');
   return message;
 }
 
-/** Returns `null`, and reports a violation, if the packet is malformed. */
+/** Returns `null` if the packet has an unknown type, or is malformed, which is a violation. */
 export function decodePacket(
   node: FeatureHost,
   from: Member,
@@ -37,7 +44,7 @@ export function decodePacket(
 ): readonly [state: string, content: Message | Frame] | null {
   try {
     if (node.id === SERVER_ID) checkVisitorPacket(data);
-    return decodeFrame(data) ?? parsePacket(decodeUtf8(data));
+    return isFrame(data) ? decodeFrame(data) : parsePacket(decodeUtf8(data));
   } catch (error) {
     reportViolation(node, from.instance, error);
     return null;

@@ -3,6 +3,7 @@
 import * as v from 'valibot';
 import { concat } from '../base.ts';
 import { TRANSFER_KINDS, type TransferKind } from '../protocol/messages.ts';
+import { hasUnknownType } from '../protocol/unknown-parts.ts';
 import { decodeUtf8, encodeUtf8 } from './utf8.ts';
 
 /** A piece of a large message. Without bytes, it only asks for an acknowledgment. */
@@ -44,12 +45,17 @@ export function encodeFrame(state: string, header: Header, bytes?: Uint8Array): 
   return concat([encodeUtf8(`${JSON.stringify([state, header])}\n`), bytes ?? NO_BYTES]);
 }
 
-/** Returns `null` if the packet is not a frame. @throws if it is a malformed one. */
+export const isFrame = (data: Uint8Array): boolean =>
+  data.subarray(0, HEADER_BYTES).includes(LINE_FEED);
+
+/** Returns `null` for a later release's type of frame. @throws if the frame is malformed. */
 export function decodeFrame(data: Uint8Array): readonly [state: string, frame: Frame] | null {
-  const end = data.subarray(0, HEADER_BYTES).indexOf(LINE_FEED);
-  if (end < 0) return null;
+  const end = data.indexOf(LINE_FEED);
   const json: unknown = JSON.parse(decodeUtf8(data.subarray(0, end)));
-  const [state, header] = v.parse(frameSchema, json, { abortEarly: true });
+  const [state, content] = v.parse(lineSchema, json, { abortEarly: true });
+  if (hasUnknownType(headerSchema, content)) return null;
+
+  const header = v.parse(headerSchema, content, { abortEarly: true });
   return [state, { ...(header as Header), bytes: data.slice(end + 1) }];
 }
 
@@ -71,21 +77,19 @@ const common = {
   id: v.pipe(integer, v.minValue(1)),
   round: integer,
 };
-const frameSchema = v.strictTuple([
-  v.string(),
-  v.variant('type', [
-    v.object({
-      ...common,
-      type: v.literal('part'),
-      offset: size,
-      total: size,
-      sources: v.optional(v.pipe(v.array(integer), v.maxLength(MAX_SOURCES))),
-    }),
-    v.object({
-      ...common,
-      type: v.literal('part-ack'),
-      received: size,
-      problem: v.optional(v.picklist(['gap', 'source'])),
-    }),
-  ]),
+const lineSchema = v.tuple([v.string(), v.unknown()]);
+const headerSchema = v.variant('type', [
+  v.object({
+    ...common,
+    type: v.literal('part'),
+    offset: size,
+    total: size,
+    sources: v.optional(v.pipe(v.array(integer), v.maxLength(MAX_SOURCES))),
+  }),
+  v.object({
+    ...common,
+    type: v.literal('part-ack'),
+    received: size,
+    problem: v.optional(v.picklist(['gap', 'source'])),
+  }),
 ]);
