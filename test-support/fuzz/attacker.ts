@@ -101,6 +101,8 @@ const MUTATIONS: Record<string, Mutation> = {
     const [start, end] = piece(bytes, dice);
     return joined(bytes.subarray(0, end), bytes.subarray(start));
   },
+  /** In a binary format, this is how a later release adds a field. */
+  'bytes appended': (bytes, { dice }) => joined(bytes, dice.bytes(1 + dice.below(MAX_NOISE_BYTES))),
   'fields swapped': (_, { swapped }) => swapped(),
   replayed: (bytes, { dice, past }) => (past.length > 0 ? dice.pick(past) : bytes),
   noise: (_, { dice }) => dice.bytes(dice.below(MAX_NOISE_BYTES)),

@@ -6,10 +6,22 @@ import type { Dice } from './dice.ts';
 type Edit = (message: object, donor: object, dice: Dice) => void;
 type Slot = readonly [parent: object, key: string, value: unknown];
 
+/** The name of a field or type that no protocol has. */
+const UNKNOWN_NAME = 'addedLater';
+
 export const FIELD_EDITS: Record<string, Edit> = {
   'field added'(message, donor, dice) {
     const [, key, value] = dice.pick(slotsOf(donor));
     Reflect.set(dice.pick(slotsOf(message))[0], key, value);
+  },
+  /** Adds what only a later release knows: a field of any object, or an item of any array. */
+  'unknown field added'(message, donor, dice) {
+    const [parent] = dice.pick(slotsOf(message));
+    const [, , value] = dice.pick(slotsOf(donor));
+    Reflect.set(parent, Array.isArray(parent) ? parent.length : UNKNOWN_NAME, value);
+  },
+  'unknown type'(message) {
+    Reflect.set(message, 'type', UNKNOWN_NAME);
   },
   /** Adds another message's fields, to catch code that infers a message's type from its fields. */
   'fields merged'(message, donor) {
