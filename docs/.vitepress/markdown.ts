@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { MarkdownOptions, MarkdownRenderer } from 'vitepress';
 import { SAMPLES, samplePaths } from '../tools/embed.mjs';
@@ -72,27 +71,9 @@ function groupSamples(md: MarkdownRenderer): void {
   });
 }
 
-/**
- * Repeats the warning that Doyen is not on npm, for as long as it exists, above each guide's first
- * command.
- */
-function repeatInstallWarning(md: MarkdownRenderer): void {
-  const source = readFileSync(new URL('../guide/installation.md', import.meta.url), 'utf8');
-  const [warning] = /(?<=^# Installation\n\n)(>.*\n)+/m.exec(source) ?? [];
-  md.core.ruler.before('block', 'install-warning', (state) => {
-    if (!warning || state.src.includes(warning)) return;
-    state.src = state.src.replace(/^```sh\n[^`]*@doyen\//m, (command) => `${warning}\n${command}`);
-  });
-}
-
 export const markdown: MarkdownOptions = {
   theme: { light: 'github-light-high-contrast', dark: 'github-dark-default' },
   anchor: { slugify },
   config: (md) =>
-    md
-      .use(openDemoPages)
-      .use(nameRepositoryFiles)
-      .use(rootPublicImages)
-      .use(groupSamples)
-      .use(repeatInstallWarning),
+    md.use(openDemoPages).use(nameRepositoryFiles).use(rootPublicImages).use(groupSamples),
 };

@@ -50,6 +50,12 @@ test("the home page prints the README's examples, which other tests run", () => 
   expect(examplesOf('README.md')).toEqual(expect.arrayContaining(examples));
 });
 
+test('no page sends its readers to the registry for Doyen, which is not there', () => {
+  const pages = markdown.filter((file) => /(^|\/)README\.md$|^docs\/(index|guide)\b/.test(file));
+  const command = /\b(npx|npm install|(pnpm|yarn|bun) add) [^`\n]*@doyen\//;
+  expect(pages.filter((page) => command.test(read(page)))).toEqual([]);
+});
+
 function proseOf(file: string): string {
   return read(file).replace(/```[\s\S]*?```/g, '');
 }

@@ -57,7 +57,7 @@ export class Deployment {
    */
   async startSignaling(flags = ['--stun', `stun:${SERVER_ADDRESS}`], variables = {}) {
     const readme = readFileSync(pathOf('README.md'), 'utf8');
-    const [, given] = /`npx @doyen\/signaling (--origins [^`]+)`/.exec(readme);
+    const [, given] = /`npx doyen-signaling (--origins [^`]+)`/.exec(readme);
     const args = given.replace('http://localhost:5173', this.#origin).split(/\s+/);
     const program = [process.execPath, pathOf('packages/signaling/bin/doyen-signaling.js')];
     const env = { HOST: addressOf(SIGNALING_HOST), PORT: '0', ...variables };
