@@ -8,7 +8,7 @@ export class UnloadPrompt {
     this.#isNeeded = isNeeded;
   }
 
-  /** There is a listener only while armed, as it keeps a page out of Firefox's back/forward cache. */
+  /** It listens only while armed, because that keeps a page out of Firefox's back/forward cache. */
   set isArmed(isArmed: boolean) {
     if (isArmed === this.#isArmed) return;
     this.#isArmed = isArmed;

@@ -5,8 +5,8 @@ import type * as Y from 'yjs';
 
 /**
  * Runs in the leading tab when it needs a provider, and returns a function that creates one for a
- * document. It runs again after `signal` has aborted, which it does when no provider is needed, when
- * the browser comes back online, and after `reopen()`.
+ * document. It runs again after `signal` has aborted, which it does when no provider is needed,
+ * when the browser comes back online, and after `reopen()`.
  *
  * If either function throws, the error is reported as uncaught, and it is retried with backoff.
  */
@@ -55,8 +55,8 @@ export interface SharedDocuments {
    * Closes every document in every tab, and deletes the user's copies. Call it at logout, while the
    * login still works, because it first waits up to 5 s for uploads.
    *
-   * @throws {@link DoyenError} `save-failed` if an edit is still not uploaded, in which case nothing
-   * is closed or deleted, or if the copies cannot be deleted.
+   * @throws {@link DoyenError} `save-failed` if an edit is still not uploaded, in which case
+   * nothing is closed or deleted, or if the copies cannot be deleted.
    */
   readonly forget: (options?: {
     /**

@@ -40,7 +40,7 @@ export class Scheduler {
     this.#host = { store, providers, backlog: this.#backlog, after, onChange };
   }
 
-  /** Calls `use` with the document's loaded session, or with nothing if `generation` was removed. */
+  /** Calls `use` with the loaded session, or with nothing if `generation` was removed. */
   async withSession(name: string, generation: number, use: (session?: Session) => void) {
     const known = generation === ANY_GENERATION ? 0 : generation;
     while (!this.#isClosed) {

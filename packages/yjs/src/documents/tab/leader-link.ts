@@ -88,7 +88,7 @@ export class LeaderLink {
     this.#listener.onReport(notice.progress);
   }
 
-  /** One call at a time keeps the requests in order, and a hung leader from collecting thousands. */
+  /** One call at a time keeps requests in order, and keeps them from piling up at a hung leader. */
   async #drain(attachment: Attachment): Promise<void> {
     const { tab, outbox } = attachment;
     const options = { signal: this.#lifetime.signal, timeoutMs: Infinity };

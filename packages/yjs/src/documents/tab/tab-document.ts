@@ -268,8 +268,8 @@ export class TabDocument {
     this.isClosed = true;
     this.#flush();
 
-    // Neither an answer to `open` nor the `update` event of an observer that has closed the document
-    // comes from now on, so the leader gets everything instead.
+    // An answer to `open` no longer counts, and Yjs emits no `update` for an edit whose observer
+    // has closed the document. In both cases, the leader gets everything instead.
     if (this.#awaited === 'opened' || this.#isEditing) {
       this.#awaited = undefined;
       this.#isCleared &&= !this.#isEditing;
