@@ -216,7 +216,7 @@ it("keeps an old tab's edits out of the next user's account, until their author 
 
   await poll(() => rowsOf(ada)).toEqual(['Diary: Refused by the server']);
   await poll(() => server.textsOf('Bob')).toEqual(['Saw']);
-  expect(await rowsOf(bob)).toEqual(['Tools: Synced']);
+  await poll(() => rowsOf(bob)).toEqual(['Tools: Synced']);
   expect(server.textsOf('Ada')).toEqual([]);
   expect(await bob.evaluate(() => app.isAdmitted('Bob', 'Ada/list'))).toBe(false);
   await click(ada, 'Delete');
