@@ -5,8 +5,9 @@ import type { Simulation } from '@doyen/core/testing';
 // Import this before any module that captures the platform clock, as lib0 does.
 
 type VirtualClock = Pick<Simulation, 'ids' | 'now' | 'sleep'>;
+type TabContext = { id: string; sim: VirtualClock | null };
 
-const tab = new AsyncLocalStorage<string>();
+const tab = new AsyncLocalStorage<TabContext>();
 const { setTimeout, clearTimeout, setInterval, clearInterval } = globalThis;
 const dateNow = Date.now;
 const performanceNow = performance.now.bind(performance);
@@ -43,12 +44,12 @@ export function timerCount(id: string): number {
 
 /** Runs code in a tab's context. An empty ID means no tab. */
 export function runAs<Result>(id: string, code: () => Result): Result {
-  return tab.run(id, code);
+  return tab.run({ id, sim: current }, code);
 }
 
 /** Puts the rest of the running code in a tab's context. */
 export function continueAs(id: string): void {
-  tab.enterWith(id);
+  tab.enterWith({ id, sim: current });
 }
 
 /** Runs a node's callbacks in its tab's context. */
@@ -58,32 +59,35 @@ export function own(node: DoyenNode): void {
 
 /** Like `own()`, for a tab that has several nodes. */
 export function ownAs(id: string, node: DoyenNode): void {
+  const context = { id, sim: current };
   const { leadership } = node;
-  for (const target of [node, leadership]) adopt(id, target);
+  for (const target of [node, leadership]) adopt(context, target);
   const onEvent = node.features.onEvent.bind(node.features);
-  node.features.onEvent = (event) => runAs(id, () => onEvent(event));
+  node.features.onEvent = (event) => tab.run(context, () => onEvent(event));
   const channel = node.channel.bind(node);
   const adopted = new Set<string>();
   node.channel = (name) => {
     const known = channel(name);
-    if (!adopted.has(name)) adopt(id, known);
+    if (!adopted.has(name)) adopt(context, known);
     adopted.add(name);
     return known;
   };
 }
 
-function adopt(id: string, target: { dispatchEvent(event: Event): boolean }): void {
+function adopt(context: TabContext, target: { dispatchEvent(event: Event): boolean }): void {
   const dispatch = target.dispatchEvent.bind(target);
-  target.dispatchEvent = (event) => runAs(id, () => dispatch(event));
+  target.dispatchEvent = (event) => tab.run(context, () => dispatch(event));
 }
 
 const pending = new Set<Timer>();
 
 class Timer {
-  readonly tab = tab.getStore();
+  readonly tab = currentTab();
   readonly #stop = new AbortController();
 
   constructor(sim: VirtualClock, callback: () => void, ms: number, isRepeated: boolean) {
+    if (this.tab === ENDED) return;
+
     // An outside client has no node. On an unknown one, its timer to reconnect would never fire.
     const node = sim.ids.find((id) => id === this.tab);
     pending.add(this);
@@ -119,7 +123,14 @@ function clear(timer: Timer | undefined): void {
 const EPOCH = Date.UTC(2026, 0, 1);
 
 /** The tab whose code is running, or an empty ID. */
-export const currentTab = (): string => tab.getStore() ?? '';
+export function currentTab(): string {
+  const { id = '', sim } = tab.getStore() ?? {};
+  // Every test uses the same IDs. A tab of an earlier one, which is still reacting to its end,
+  // would otherwise set timers, join and upload as a tab of this test.
+  return id && sim && sim !== current ? ENDED : id;
+}
+
+const ENDED = 'ended';
 
 const RealChannel = MessageChannel;
 

@@ -130,7 +130,7 @@ export class SimulatedBrowser {
     testDouble.join = async () => this.#join(currentTab());
 
     onTestFinished(async () => {
-      // A page that reacted to its reset after the next test had begun would join that test.
+      // A page that reacted to its reset in the next test would use up that test's seeded dice.
       for (let turn = 0; turn < 5; turn++) await setImmediate();
       testDouble.join = null;
       this.server.close();
