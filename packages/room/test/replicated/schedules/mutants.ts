@@ -30,6 +30,7 @@ export async function findCounterexample(
 }
 
 const REPLICA = 'protocol/replica.ts';
+const INHERITANCE = 'protocol/inheritance.ts';
 const ACCEPTOR = 'protocol/acceptor.ts';
 const STORAGE = 'runtime/storage.ts';
 const DURABLE = 'protocol/modes/durable.ts';
@@ -51,7 +52,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R1: a term has only one ballot',
     profile: 'devices-minority',
     seed: 1,
-    edits: [[REPLICA, ' || this.#coordinator.end', '']],
+    edits: [['protocol/coordinator/ballots.ts', ' || this.#coordinator.end', '']],
   },
   {
     name: 'R2: promises do not bind',
@@ -156,7 +157,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R6: a wiped voter keeps its identity',
     profile: 'quorum-wipe',
     seed: 7,
-    edits: [[DRIVER, 'SERVER_ID : `', 'SERVER_ID : this.#node.id ?? `']],
+    edits: [['runtime/acceptor-storage.ts', 'SERVER_ID : `', 'SERVER_ID : node.id ?? `']],
   },
   {
     name: 'R6: recovery counts the voters of the election',
@@ -425,7 +426,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R21: a page ignores the copies on its device',
     profile: 'rooms-nights',
     seed: 1,
-    edits: [[REPLICA, 'if (!best) return;', 'if (best || !best) return;']],
+    edits: [[INHERITANCE, 'if (!best) return', 'if (best || !best) return']],
   },
   {
     name: 'R21: a call resolves before it is saved',
@@ -449,7 +450,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: 'R21: only the strongest copy is inherited',
     profile: 'rooms-frozen',
     seed: 4,
-    edits: [[REPLICA, 'for (const copy of ranked)', 'for (const copy of [best])']],
+    edits: [[INHERITANCE, 'for (const copy of ranked)', 'for (const copy of [best])']],
   },
   {
     name: 'R21: a running page ignores a tab that has stopped',
