@@ -17,12 +17,17 @@ import {
 import type { Definition } from '../protocol/definition.ts';
 import { type DeviceIdentity, identifyDevice } from './device.ts';
 import { ReplicaDriver } from './driver.ts';
+import type { MemoryGate } from './inbox.ts';
 import { decodePacket, sendPacket } from './network.ts';
 
 /** Opens a state on a node or, if it is already open, replaces its definition. */
-export function openState(node: DoyenNode, definition: Definition): ReplicaDriver {
+export function openState(
+  node: DoyenNode,
+  definition: Definition,
+  admits?: MemoryGate,
+): ReplicaDriver {
   const known = node.features.find(REPLICATION_CHANNEL) as Registry | undefined;
-  return (known ?? node.features.add(new Registry(node.featureHost))).open(definition);
+  return (known ?? node.features.add(new Registry(node.featureHost))).open(definition, admits);
 }
 
 /** Routes a node's events to its replicated states. */
@@ -41,7 +46,7 @@ class Registry implements Feature {
     if (topology.kind === 'quorum') topology.afterRemoval((id) => this.#awaitRemoval(id));
   }
 
-  open(definition: Definition): ReplicaDriver {
+  open(definition: Definition, admits?: MemoryGate): ReplicaDriver {
     const known = this.#drivers.get(definition.name);
     if (!definition.persist && this.#node.engine.topology.kind !== 'devices') {
       throw new DoyenError(
@@ -72,6 +77,7 @@ class Registry implements Feature {
     const driver = new ReplicaDriver(this.#node, definition, {
       departed: this.#departed,
       counters,
+      admits,
     });
     this.#drivers.set(definition.name, driver);
 
