@@ -101,3 +101,25 @@ test('on a phone, the menu lists every guide and no page scrolls sideways', asyn
   for (const url of guides)
     expect(await page.locator(`.VPSidebar a[href$="${url}"]`).count(), url).toBe(1);
 });
+
+test("the sidebar opens only the current page's group, and the others on a click", async ({
+  page,
+}) => {
+  await open(page, 'guide/rooms.html');
+  const sidebar = page.locator('.VPSidebar');
+  const link = (name: string) => sidebar.getByRole('link', { name, exact: true });
+  await expect(link('Invitations')).toBeVisible();
+  await expect(link('Failover')).toBeHidden();
+
+  await sidebar.getByText('Elect a leader').click();
+  await expect(link('Failover')).toBeVisible();
+});
+
+test('the known limits fit a phone without scrolling sideways', async ({ page }) => {
+  await page.setViewportSize({ width: 320, height: 640 });
+  await open(page, 'reference/known-limits.html');
+  const overflowing = await page
+    .locator('html, .vp-doc :is(table, ul)')
+    .evaluateAll((all) => all.filter((each) => each.scrollWidth > each.clientWidth).length);
+  expect(overflowing).toBe(0);
+});

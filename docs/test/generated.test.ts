@@ -24,7 +24,8 @@ test.each(readdirSync(GUIDES))('the copies in %s match their sources', async (na
 });
 
 test('the error index matches the doc comments', async () => {
-  const files = ENTRY_POINTS.map(({ file }) => file);
+  const serverCodes = path.join(root, 'packages/room/src/server/types.ts');
+  const files = [...ENTRY_POINTS.map(({ file }) => file), serverCodes];
   const program = ts.createProgram(files, {
     module: ts.ModuleKind.NodeNext,
     customConditions: ['doyen-source'],

@@ -9,6 +9,7 @@ const LABELS = new Map([
   ['FailureCode', 'Node failure'],
   ['FaultCode', 'Node fault'],
   ['ProviderFaultCode', 'Yjs fault'],
+  ['ServerErrorCode', 'Server error'],
 ]);
 
 const INTRODUCTION = `# Error and fault codes
@@ -25,6 +26,7 @@ Every \`code\` that Doyen reports, in alphabetical order. To start from a sympto
 | Node failure | The error of a node whose \`state\` is \`failed\` |
 | Node fault | A node's \`fault\` event. The node keeps running. |
 | Yjs fault | The \`fault\` event of an \`@doyen/yjs\` provider |
+| Server error | The \`onError\` of a room's server, which also gets the faults of that server's nodes |
 `;
 
 /**

@@ -23,7 +23,7 @@ function readSecret() {
   }
 }
 
-// Everyone who opens this link joins one cluster, and elects a coordinator.
+// Everyone who opens this link joins one cluster, and elects a leader.
 const secret = readSecret();
 const signaling = `${location.origin.replace('http', 'ws')}/v1`;
 const transport = combine(broadcastChannel(), webrtc({ signaling, secret }));

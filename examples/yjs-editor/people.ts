@@ -17,7 +17,7 @@ export function showPeople(node: DoyenNode, { awareness }: DoyenProvider) {
     const present = node.members.filter(({ status }) => status === 'alive');
     const items = present.map(({ id, meta = 'Guest' }) => {
       const item = document.createElement('li');
-      item.textContent = id === node.leadership.current?.id ? `${meta} · coordinator` : `${meta}`;
+      item.textContent = id === node.leadership.current?.id ? `${meta} · leader` : `${meta}`;
       item.style.backgroundColor = colorOf(`${meta}`);
       return item;
     });

@@ -28,17 +28,17 @@ beforeEach(async () => {
 /** Opens a new document for Ada, who coordinates, and then for Bob. */
 async function meet() {
   const ada = await Person.open(browser, server.origin, 'Ada');
-  await ada.sees({ ...SAVED, people: ['Ada · coordinator'] });
+  await ada.sees({ ...SAVED, people: ['Ada · leader'] });
   const bob = await Person.open(browser, ada.link, 'Bob');
   for (const person of [ada, bob]) {
-    await person.sees({ ...SAVED, text: 'Untitled\n', people: ['Ada · coordinator', 'Bob'] });
+    await person.sees({ ...SAVED, text: 'Untitled\n', people: ['Ada · leader', 'Bob'] });
   }
   return { ada, bob };
 }
 
 const untilStored = (text: string) => expect.poll(() => server.texts, PATIENTLY).toEqual([text]);
 
-test('the coordinator saves for everyone, and its successor after a crash', async () => {
+test('the leader saves for everyone, and its successor after a crash', async () => {
   const { ada, bob } = await meet();
   await bob.type('Hello');
   await ada.sees({ ...SAVED, text: 'Untitled\nHello', cursors: ['Bob'] });
@@ -47,7 +47,7 @@ test('the coordinator saves for everyone, and its successor after a crash', asyn
 
   await ada.crash();
   await bob.type('!');
-  await bob.sees({ ...SAVED, people: ['Bob · coordinator'] });
+  await bob.sees({ ...SAVED, people: ['Bob · leader'] });
   expect(server.texts).toEqual(['Untitled\nHello!']);
 });
 
@@ -145,7 +145,7 @@ test('the last person’s text is saved as they close, and a later visitor gets 
   await bob.page.goto('about:blank');
   await untilStored('Untitled\nBye');
 
-  await ada.sees({ people: ['Ada · coordinator'] });
+  await ada.sees({ people: ['Ada · leader'] });
   await ada.type('!');
   await ada.page.close({ runBeforeUnload: true });
   await untilStored('Untitled\nBye!');
@@ -167,8 +167,8 @@ test('a guest whom nobody can reach saves alone, and overwrites nothing', async 
   await untilStored('Untitled\na');
   await eve.press('ControlOrMeta+Home');
   await eve.page.keyboard.type('e');
-  await ada.sees({ ...SAVED, text: 'eUntitled\na', people: ['Ada · coordinator'] });
-  await eve.sees({ ...SAVED, text: 'eUntitled\na', people: ['Eve · coordinator'] });
+  await ada.sees({ ...SAVED, text: 'eUntitled\na', people: ['Ada · leader'] });
+  await eve.sees({ ...SAVED, text: 'eUntitled\na', people: ['Eve · leader'] });
 });
 
 test('an outage shows as an error, and Backspace alone is saved after it', async () => {

@@ -2,8 +2,9 @@
 // server's log has to explain the cause.
 import type { IncomingMessage } from 'node:http';
 import { formatValue } from '@doyen/core/internal';
+import type { ServerErrorCode } from '../server/types.ts';
 
-export const REFUSED_REQUEST = 'refused-request';
+export const REFUSED_REQUEST: ServerErrorCode = 'refused-request';
 
 export function wrongPathError(request: IncomingMessage, path: string): Error {
   const message = `Refused a socket for ${pathOf(request)}, because rooms are at ${path}/<name>. Check the pages' server URL and the path option. A proxy must pass the path on unchanged (in nginx, proxy_pass must have no path, not even a slash).`;

@@ -1,4 +1,5 @@
 import type { Store } from '@doyen/core/store';
+import type { ServerErrorCode } from './types.ts';
 
 /** What a room tells the budget of its process. */
 export interface MemoryRequest {
@@ -30,4 +31,4 @@ export interface MemoryShare {
 
 /** A page's socket, and what the room's node keeps about it. */
 export const VISITOR_BYTES = 64 * 1024;
-export const OUT_OF_MEMORY = 'out-of-memory';
+export const OUT_OF_MEMORY: ServerErrorCode = 'out-of-memory';

@@ -79,6 +79,20 @@ export interface BaseServerOptions<State, A extends Actions<State>>
   readonly onError?: (error: unknown, context: RoomErrorContext) => void;
 }
 
+/**
+ * The codes that only a server's `onError` gets. The error index lists them.
+ *
+ * - `violation`: a visitor's message was malformed or too large, and was dropped. If that continues
+ *   from one user, check what their page runs, or remove them with `removeMembers()`.
+ * - `out-of-memory`: a Node server has closed or refused a room to keep its process alive. Raise
+ *   `--max-old-space-size`, or add an instance. The room stays saved, and its pages retry.
+ * - `refused-origin`: a page from another origin was refused. If the page is yours, list its origin
+ *   in `origins`, or make your proxy pass on the `Host` header.
+ * - `refused-request`: a Node server got a request with the wrong path or no `Upgrade` header, or a
+ *   flood of empty frames. Correct the URL or the proxy as the message says, or block the sender.
+ */
+export type ServerErrorCode = 'violation' | 'out-of-memory' | 'refused-origin' | 'refused-request';
+
 export type AnyOptions = BaseServerOptions<object, Actions<object>>;
 
 /** Options for `deleteRoom()`. */

@@ -6,7 +6,7 @@ import {
   trustedHeaders,
 } from '@doyen/core/internal/network';
 import { type Origins, roomIdOf } from '@doyen/core/websocket';
-import type { RoomRequest } from './types.ts';
+import type { RoomRequest, ServerErrorCode } from './types.ts';
 
 /** A WebSocket request, as the platform has received it. */
 export interface UpgradeRequest {
@@ -50,7 +50,7 @@ export function originError({ host, headers }: UpgradeRequest, origins?: Origins
   return Object.assign(new Error(message), { code: REFUSED_ORIGIN });
 }
 
-export const REFUSED_ORIGIN = 'refused-origin';
+export const REFUSED_ORIGIN: ServerErrorCode = 'refused-origin';
 
 /**
  * Returns the room's name if its id is derived from that name alone. For a private room, it returns

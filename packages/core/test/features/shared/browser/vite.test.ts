@@ -145,6 +145,7 @@ it("J6: the guide's module stops its old job and listener when a component impor
         jobs.add(${version});
         signal.onabort = () => jobs.delete(${version});
       };
+      const userId = 'ada';
       const addOrder = (id) => render([...(rendered ?? []), 'v${version} got ' + id]);
       const loadOrders = () => ${version - 1};
       ${readSnippet('docs/guide/lifecycle.md', 'import.meta.hot')}`,
@@ -153,8 +154,8 @@ it("J6: the guide's module stops its old job and listener when a component impor
     'orders.js',
     `import { sharedFeed } from '@doyen/core/shared';
     export const jobs = new Set();
-    export const orders = sharedFeed('orders', ({ emit }) => ({ add: (id) => emit(id, id) }), { keyed: false });
-    Object.assign(globalThis, { jobs, orders });`,
+    export const orders = sharedFeed('orders', ({ emit }) => ({ add: (id) => emit(id, id) }));
+    Object.assign(globalThis, { jobs, orders: orders('ada') });`,
   );
   // The plugins for React, Vue and Svelte make each component accept its own updates.
   await write('component.js', `import './mail.ts'; import.meta.hot.accept();`);

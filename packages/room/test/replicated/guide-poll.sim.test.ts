@@ -1,0 +1,47 @@
+import { transform } from 'esbuild';
+import { expect, test } from 'vitest';
+import { readSnippet } from '../../../../test-support/snippet.mjs';
+import { replicated } from '../../src/replicated/index.ts';
+import { drive, simulateMode } from './room.ts';
+import { heal } from './story.ts';
+
+const source = readSnippet('docs/guide/rooms.md', '// poll.ts');
+const { code } = await transform(source.replace(/^import .*|^export /gm, ''), { loader: 'ts' });
+const { initial, actions } = new Function('defineRoom', `${code}; return poll;`)((each) => each);
+
+async function openPoll() {
+  const sim = simulateMode('devices', { nodes: 3, seed: 1 });
+  const page = (id: string) => replicated(sim.node(id), 'poll', initial, { actions });
+  await drive(sim, Promise.all(sim.ids.map((id) => page(id).ready())));
+  await sim.run(3000);
+  await drive(sim, page('n1').actions.open());
+  await sim.run(1000);
+  return { sim, page, results: () => sim.ids.map((id) => page(id).value.result) };
+}
+
+test.each(['n1', 'n3'])("the guide's poll is not decided by %s while it is cut off", async (id) => {
+  const { sim, page, results } = await openPoll();
+  const others = sim.ids.filter((each) => each !== id);
+  sim.net.partition([[id]]);
+  await drive(sim, Promise.all(others.map((each) => page(each).actions.agree())));
+  await sim.run(90_000);
+  expect([id, ...others].map((each) => page(each).value.result)).toEqual([
+    'open',
+    'accepted',
+    'accepted',
+  ]);
+
+  await heal(sim);
+  expect(results()).toEqual(Array(3).fill('accepted'));
+});
+
+test("the guide's poll waits while nobody has a majority, and then counts every vote", async () => {
+  const { sim, page, results } = await openPoll();
+  await drive(sim, Promise.all(['n1', 'n2'].map((id) => page(id).actions.agree())));
+  sim.net.partition([['n1'], ['n2'], ['n3']]);
+  await sim.run(90_000);
+  expect(results()).toEqual(Array(3).fill('open'));
+
+  await heal(sim);
+  expect(results()).toEqual(Array(3).fill('accepted'));
+});
