@@ -10,7 +10,7 @@ import { readSnippet } from '../../../test-support/snippet.mjs';
 import { createSecret, defineRoom, joinRoom } from '../src/index.ts';
 
 const EVENTUALLY = { timeout: 10_000 };
-const signaling = 'ws://127.0.0.1:8787/v1';
+const server = 'ws://127.0.0.1:8787/rooms';
 const withoutModules = (source: string) => source.replace(/^import .*|^export /gm, '');
 
 const guide = readFileSync(new URL('../../../docs/guide/frameworks.md', import.meta.url), 'utf8');
@@ -53,7 +53,7 @@ test.each(Object.entries(FRAMEWORKS))(
     });
     onTestFinished(fakeTabs().close);
     const [first, second] = [createSecret(), createSecret()];
-    const bobIn = (secret) => joinRoom({ ...cinema, cluster: 'cinema', secret, signaling });
+    const bobIn = (secret) => joinRoom({ ...cinema, cluster: 'cinema', secret, server });
     const [bob, otherBob] = [await bobIn(first), await bobIn(second)];
     await bob.actions.buy('B2');
 
@@ -86,13 +86,14 @@ test.each(Object.entries(FRAMEWORKS))(
   },
 );
 
-test("the guide's hot reload keeps the room, and runs the edited action", async () => {
+test("the guide's hot reload keeps the room through a broken edit, and runs the edited action", async () => {
   onTestFinished(fakeTabs().close);
   const secret = createSecret();
   const hot = { data: {} };
-  async function load(step: number) {
+  async function load(step: number, cluster = 'cluster') {
     const source = withoutModules(readSnippet('docs/guide/lifecycle.md', '// room.ts'))
       .replace('import.meta.hot', 'hot')
+      .replace('cluster:', `${cluster}:`)
       .replace('+= 1', `+= ${step}`);
     const { code } = await transform(source, { loader: 'ts' });
     const run = new Function('hot', 'joinRoom', 'secretFromUrl', `${code}; return joining;`);
@@ -101,6 +102,7 @@ test("the guide's hot reload keeps the room, and runs the edited action", async 
 
   const room = await load(1);
   expect(await room.actions.add()).toBe(1);
+  await expect(load(5, 'misspelled')).rejects.toThrow('misspelled');
   expect(await load(10)).toBe(room);
   expect(await room.actions.add()).toBe(11);
 });

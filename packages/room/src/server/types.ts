@@ -80,7 +80,7 @@ export interface BaseServerOptions<State, A extends Actions<State>>
 }
 
 /**
- * The codes that only a server's `onError` gets. The error index lists them.
+ * The codes that a server's `onError` gets besides faults. The error index lists them.
  *
  * - `violation`: a visitor's message was malformed or too large, and was dropped. If that continues
  *   from one user, check what their page runs, or remove them with `removeMembers()`.
@@ -90,8 +90,20 @@ export interface BaseServerOptions<State, A extends Actions<State>>
  *   in `origins`, or make your proxy pass on the `Host` header.
  * - `refused-request`: a Node server got a request with the wrong path or no `Upgrade` header, or a
  *   flood of empty frames. Correct the URL or the proxy as the message says, or block the sender.
+ * - `removed`: a page has tried to enter a deleted room. Give a new room a new name, or open this
+ *   one again with `deleteRoom(roomId, { refill: true })`.
+ * - `DY002`: PostgreSQL's default isolation level is not `read committed`. Change it as the message
+ *   says. PostgreSQL's own errors keep their SQLSTATE as the code.
+ * - `DY003`: the PostgreSQL database's encoding is not `UTF8`. Use a database that has it.
  */
-export type ServerErrorCode = 'violation' | 'out-of-memory' | 'refused-origin' | 'refused-request';
+export type ServerErrorCode =
+  | 'violation'
+  | 'out-of-memory'
+  | 'refused-origin'
+  | 'refused-request'
+  | 'removed'
+  | 'DY002'
+  | 'DY003';
 
 export type AnyOptions = BaseServerOptions<object, Actions<object>>;
 

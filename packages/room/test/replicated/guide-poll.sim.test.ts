@@ -14,16 +14,17 @@ async function openPoll() {
   const page = (id: string) => replicated(sim.node(id), 'poll', initial, { actions });
   await drive(sim, Promise.all(sim.ids.map((id) => page(id).ready())));
   await sim.run(3000);
-  await drive(sim, page('n1').actions.open());
+  await drive(sim, page('n1').actions.open([...page('n1').online]));
   await sim.run(1000);
-  return { sim, page, results: () => sim.ids.map((id) => page(id).value.result) };
+  const agree = (id: string) => page(id).actions.agree(page(id).value.id);
+  return { sim, page, agree, results: () => sim.ids.map((id) => page(id).value.result) };
 }
 
 test.each(['n1', 'n3'])("the guide's poll is not decided by %s while it is cut off", async (id) => {
-  const { sim, page, results } = await openPoll();
+  const { sim, page, agree, results } = await openPoll();
   const others = sim.ids.filter((each) => each !== id);
   sim.net.partition([[id]]);
-  await drive(sim, Promise.all(others.map((each) => page(each).actions.agree())));
+  await drive(sim, Promise.all(others.map((each) => agree(each))));
   await sim.run(90_000);
   expect([id, ...others].map((each) => page(each).value.result)).toEqual([
     'open',
@@ -36,8 +37,8 @@ test.each(['n1', 'n3'])("the guide's poll is not decided by %s while it is cut o
 });
 
 test("the guide's poll waits while nobody has a majority, and then counts every vote", async () => {
-  const { sim, page, results } = await openPoll();
-  await drive(sim, Promise.all(['n1', 'n2'].map((id) => page(id).actions.agree())));
+  const { sim, agree, results } = await openPoll();
+  await drive(sim, Promise.all(['n1', 'n2'].map((id) => agree(id))));
   sim.net.partition([['n1'], ['n2'], ['n3']]);
   await sim.run(90_000);
   expect(results()).toEqual(Array(3).fill('open'));
