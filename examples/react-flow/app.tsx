@@ -7,17 +7,30 @@ import { joinBoard } from './board.ts';
 import { Canvas } from './canvas.tsx';
 import type { Options } from './model.ts';
 import { People } from './people.tsx';
+import { Problems } from './problems.tsx';
 import { loadName } from './saved-name.ts';
-import { watchUndone } from './undone.ts';
+import { reportRollbacks } from './undone.ts';
 import type { Board } from './use-flow.ts';
+import { type Undone, useReporting, useUndone } from './use-undone.ts';
 
-export type AppProps = Omit<Options, 'cluster'> & { name: string; invitation?: string };
+export interface AppProps extends Omit<Options, 'cluster'> {
+  name: string;
+  invitation?: string;
+  /** Whether this is a frame beside the board's creator, who may join a moment later. */
+  isFrame?: boolean;
+}
+
+const UNREACHABLE = 'A device is asleep or offline, or a network blocks WebRTC.';
 
 /** Closing unmounts the board, which leaves the room. The rest of the page keeps running. */
 export function App(props: AppProps) {
   const [isClosed, setClosed] = useState(false);
   const name = loadName() ?? props.name;
-  if (!isClosed) return <OpenBoard {...props} name={name} onClose={() => setClosed(true)} />;
+  // Kept here, because an edit can still be refused while its board is closing.
+  const undone = useUndone();
+  if (!isClosed) {
+    return <OpenBoard {...props} name={name} undone={undone} onClose={() => setClosed(true)} />;
+  }
   return (
     <div className="card notice" role="status">
       <h2>{name} has left</h2>
@@ -29,14 +42,23 @@ export function App(props: AppProps) {
   );
 }
 
-function OpenBoard({ name, invitation, onClose, ...settings }: AppProps & { onClose: () => void }) {
-  const [undone, setUndone] = useState<string[]>([]);
-  const board = useRoom('board', async (options) => {
+type OpenBoardProps = AppProps & { undone: Undone; onClose: () => void };
+
+function OpenBoard({
+  name,
+  invitation,
+  isFrame = false,
+  undone,
+  onClose,
+  ...settings
+}: OpenBoardProps) {
+  const joined = useRoom('board', async (options) => {
     const room = await joinBoard({ ...settings, ...options }, name);
-    watchUndone(room, (message) => setUndone((all) => [...all, message]));
+    reportRollbacks(room, undone.report);
     return room;
   });
-  if (!board?.preview.isSeeded) return <Waiting board={board} />;
+  const board = useReporting(joined, undone);
+  if (!board?.preview.isSeeded) return <Waiting board={board} isFrame={isFrame} />;
   return (
     <>
       <section className="card sheet" aria-label="Shared board">
@@ -44,7 +66,7 @@ function OpenBoard({ name, invitation, onClose, ...settings }: AppProps & { onCl
           <People board={board} />
           <Status {...board} />
         </header>
-        <Problems error={board.error} undone={undone} onDismiss={() => setUndone([])} />
+        <Problems board={board} undone={undone} />
         <ReactFlowProvider>
           <Canvas board={board} />
         </ReactFlowProvider>
@@ -52,7 +74,7 @@ function OpenBoard({ name, invitation, onClose, ...settings }: AppProps & { onCl
       <Controls
         node={board.room.node}
         self="This device"
-        hint="The board survives all three."
+        hint={board.unreachable > 0 ? UNREACHABLE : 'The board survives all three.'}
         onClose={onClose}
       />
       {invitation && (
@@ -65,50 +87,29 @@ function OpenBoard({ name, invitation, onClose, ...settings }: AppProps & { onCl
   );
 }
 
-interface ProblemsProps {
-  error: Error | undefined;
-  undone: readonly string[];
-  onDismiss: () => void;
-}
-
-function Problems({ error, undone, onDismiss }: ProblemsProps) {
-  const [dismissed, setDismissed] = useState<Error>();
-  const isShown = error && error !== dismissed;
-  const text = [...new Set(isShown ? [...undone, error.message] : undone)].join(' ');
-  const dismiss = () => {
-    setDismissed(error);
-    onDismiss();
-  };
-  return (
-    <div className="problems">
-      <p className="error" role="alert">
-        {text}
-      </p>
-      <button type="button" className="button small" hidden={!text} onClick={dismiss}>
-        Dismiss
-      </button>
-    </div>
-  );
-}
-
 /** Stands in for a board that this device does not have, so that there is nothing to edit. */
-function Waiting({ board }: { board: Board | null }) {
-  const unreachable = useRoomUnreachable('board');
-  const reason =
-    unreachable > 0 ? 'Waiting for the others, who cannot be reached yet…' : 'Joining the board…';
+function Waiting({ board, isFrame }: { board: Board | null; isFrame: boolean }) {
+  const isUnreachable = useRoomUnreachable('board') > 0;
+  // A saved copy from an earlier wait is empty too, but somebody may be here by now.
+  const isAlone = board?.isReady && !board.error && (isUnreachable || !isFrame);
+  const reason = isUnreachable
+    ? `Waiting for the others, who cannot be reached yet… ${UNREACHABLE}`
+    : 'Joining the board…';
 
   return (
     <div className="card notice" role="status">
-      {/* A saved copy from an earlier wait is empty too, but somebody may be here by now. */}
-      {board?.isReady && !board.error ? (
+      {isAlone ? (
         <>
-          <h2>Nobody who has this board {unreachable > 0 ? 'can be reached' : 'is online'}</h2>
+          <h2>Nobody who has this board {isUnreachable ? 'can be reached' : 'is online'}</h2>
           <p className="quiet">
-            Keep this page open, and the board will appear as soon as one of them connects.
+            {isUnreachable && UNREACHABLE} Keep this page open, and the board will appear as soon as
+            someone who has it connects.
           </p>
-          <a className="button primary" href={location.pathname + location.search}>
-            Start a new board
-          </a>
+          {!isFrame && (
+            <a className="button primary" href={location.pathname + location.search}>
+              Start a new board
+            </a>
+          )}
         </>
       ) : (
         (board?.error?.message ?? reason)

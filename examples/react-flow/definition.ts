@@ -1,59 +1,56 @@
 import { defineRoom } from '@doyen/room';
-import type { Card, Content, Edge, Positions, Rename, State } from './model.ts';
+import type { Arrow, Content, Moves, NewCard, Removal, Rename, State } from './model.ts';
+import { contentOf, idsOf } from './model.ts';
 
 const initial: State = { isSeeded: false, cards: {}, edges: {} }; // each keyed by id
 
+// An edit names what its author saw, and throws if someone has changed that since.
 export const definition = defineRoom({
   initial,
-  // These decide for themselves what a merge keeps, and throw to tell the caller what it does not.
-  overwrite: ['seed', 'rename', 'move', 'connect', 'remove'],
+  version: 1,
+  overwrite: ['seed', 'add', 'rename', 'move', 'connect', 'remove'], // they do their own checks
   actions: {
     seed(draft, content: Content) {
       if (!draft.isSeeded) Object.assign(draft, content, { isSeeded: true });
     },
-    add({ cards }, { title, position: { x, y } }: Card, call) {
+    add({ cards }, { id, title, position: { x, y } }: NewCard, call) {
       // Two people who are apart pick the same free spot.
       const column = Object.values(cards).filter((card) => Math.abs(card.position.x - x) < 180);
       while (column.some((card) => Math.abs(card.position.y - y) < 60)) y += 72;
-      cards[call.id] = { title, position: { x, y } };
+      cards[id ?? call.id] ??= { title, position: { x, y } };
     },
-    rename({ cards }, { id, title, was }: Rename, { firstRunAt: at, from, isReplay }) {
+    rename({ cards }, { id, title, was }: Rename) {
       const card = cards[id];
-      if (!card) throw new Error(`Your title “${title}” was undone, because its card is gone.`);
-      if (card.title === title) return;
-
-      // A call that waited out a short outage is not a replay, but it has missed a change too.
-      const isLate = isReplay ? at < (card.renamed?.at ?? 0) : card.title !== (was ?? card.title);
-      if (isLate)
-        throw new Error(`Your title “${title}” was undone, because there is a newer one.`);
-      card.renamed = { at, by: from.user, was: was ?? card.title };
+      if (!card) throw new Error('Someone has deleted the card.');
+      if (was !== undefined && card.title !== was && card.title !== title)
+        throw new Error(`Someone has named the card “${card.title}”.`);
       card.title = title;
     },
-    move({ cards }, positions: Positions, { firstRunAt: movedAt, isReplay }) {
-      for (const [id, position] of Object.entries(positions)) {
+    move({ cards }, moves: Moves, call) {
+      for (const [id, { x, y, after }] of Object.entries(moves)) {
         const card = cards[id];
-        const isOutdated = isReplay && movedAt < (card?.movedAt ?? 0);
-        if (card && !isOutdated) Object.assign(card, { position, movedAt });
+        if (!card) continue;
+        if (after !== undefined && after !== (card.lastMove ?? ''))
+          throw new Error(`“${card.title}” has moved in the meantime.`);
+        Object.assign(card, { position: { x, y }, lastMove: call.id });
       }
     },
-    connect({ cards, edges }, { source, target }: Edge) {
+    connect({ cards, edges }, { source, target }: Arrow) {
       if (source === target) throw new Error('A card cannot point to itself.');
-      if (!cards[source] || !cards[target])
-        throw new Error('Your arrow was undone, because one of its cards is gone.');
+      if (!cards[source] || !cards[target]) throw new Error('One of its cards has been deleted.');
       edges[`${source}>${target}`] = { source, target };
     },
-    remove(draft, ids: string[], { firstRunAt, isReplay }) {
-      const { cards, edges } = draft;
-      for (const id of ids) {
-        const { title, renamed } = cards[id] ?? {};
-        if (isReplay && renamed && renamed.at > firstRunAt)
-          throw new Error(`Your deletion was undone, because “${title}” was renamed later.`);
-        if (renamed && isReplay)
-          draft.removedApart = [...(draft.removedApart ?? []), id].slice(-100);
-        delete cards[id];
+    remove(draft, removal: Removal) {
+      const current = contentOf(draft, idsOf(removal)); // with the cards' arrows
+      const seen = Array.isArray(removal) ? current : removal;
+      for (const [id, { title }] of Object.entries(current.cards)) {
+        if (title !== seen.cards[id]?.title) throw new Error(`A title has changed to “${title}”.`);
+        delete draft.cards[id];
       }
-      for (const [id, { source, target }] of Object.entries(edges))
-        if (ids.includes(id) || !cards[source] || !cards[target]) delete edges[id];
+      for (const id of Object.keys(current.edges)) {
+        if (!seen.edges[id]) throw new Error('It would also delete a new arrow.');
+        delete draft.edges[id];
+      }
     },
   },
 });

@@ -8,12 +8,16 @@ import { loadName, saveName } from './saved-name.ts';
 import '@xyflow/react/style.css';
 import './board.css';
 
-/** Renders the app. */
-export function mount(element: Element, props: AppProps): void {
+/** Renders the app. If its room fails, React empties `element`, and `onFailure` can fill it. */
+export function mount(
+  element: Element,
+  props: AppProps,
+  onFailure: (error: unknown) => void,
+): void {
   saveName(loadName() ?? props.name);
   const onUncaughtError = (error: unknown) => {
     reportError(error);
-    element.textContent = 'The board stopped working. Reload the page to open it again.';
+    onFailure(error);
   };
   createRoot(element, { onUncaughtError }).render(
     <StrictMode>

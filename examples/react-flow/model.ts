@@ -4,22 +4,33 @@ export type Point = { x: number; y: number };
 export type Card = {
   title: string;
   position: Point;
-  /** The latest rename, and the title that its author saw. */
-  renamed?: { at: number; by: string; was: string };
-  movedAt?: number;
+  /**
+   * The id of the call that last moved the card. Comparing positions instead would refuse a move of
+   * one's own new card, because a merge can make `add` choose another spot.
+   */
+  lastMove?: string;
 };
-/** `was` is the title that the caller sees. */
-export type Rename = { id: string; title: string; was?: string };
 export type Edge = { source: string; target: string };
 /** By card id. */
 export type Positions = Record<string, Point>;
 
 export type Content = { cards: Record<string, Card>; edges: Record<string, Edge> };
-export type State = Content & {
-  isSeeded: boolean;
-  /** The latest renamed cards that a merge has deleted, so that whoever renamed them can be told. */
-  removedApart?: string[];
-};
+export type State = Content & { isSeeded: boolean };
+
+// The actions' inputs. What their author saw is optional, because a device may still have unsent
+// edits from version 0.
+
+/** An `id` restores a card that was deleted. */
+export type NewCard = Card & { id?: string };
+/** `was` is the title before its author began to type. `position` lets them restore the card. */
+export type Rename = { id: string; title: string; was?: string; position?: Point };
+/** By card id. `after` is the card's `lastMove` before the drag, or `''` if it had none. */
+export type Moves = Record<string, Point & { after?: string }>;
+/** `seen` has the two cards, so that the arrow's author can restore them. */
+export type Arrow = Edge & { seen?: Content['cards'] };
+/** The result of `contentOf()`. Version 0 passed only the ids. */
+export type Removal = Content | string[];
+
 export type Options = Pick<
   RoomOptions<State, never>,
   'cluster' | 'server' | 'signaling' | 'user' | 'wrapTransport'
@@ -38,3 +49,18 @@ export const sample: Content = {
     'build>launch': { source: 'build', target: 'launch' },
   },
 };
+
+/** Returns the cards and arrows that have these ids, and every arrow that touches those cards. */
+export function contentOf({ cards, edges }: Content, ids: string[]): Content {
+  const wanted = new Set(ids);
+  const arrows = Object.entries(edges).filter(
+    ([id, { source, target }]) => wanted.has(id) || wanted.has(source) || wanted.has(target),
+  );
+  return {
+    cards: Object.fromEntries(ids.flatMap((id) => (cards[id] ? [[id, cards[id]]] : []))),
+    edges: Object.fromEntries(arrows),
+  };
+}
+
+export const idsOf = (removal: Removal): string[] =>
+  Array.isArray(removal) ? removal : Object.keys({ ...removal.cards, ...removal.edges });

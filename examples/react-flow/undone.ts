@@ -1,29 +1,29 @@
-import type { joinBoard } from './board.ts';
+import type { RollbackEvent, RolledBackCall } from '@doyen/room';
 
-type Room = Awaited<ReturnType<typeof joinBoard>>;
+type Report = (call: RolledBackCall) => void;
+type Room = {
+  addEventListener(type: 'rollback', on: (event: RollbackEvent<unknown>) => void): void;
+};
 
-/** Tells this person about work that a merge has undone. */
-export function watchUndone(board: Room, show: (message: string) => void) {
-  board.addEventListener('rollback', ({ calls, isTruncated }) => {
-    for (const { fate, error } of calls) if (fate === 'rejected') show((error as Error).message);
-    if (isTruncated) show('Some older changes may have been lost.');
+/** Reports the edits that a merge undoes or restores. Call it right after joining. */
+export function reportRollbacks(room: Room, report: Report) {
+  room.addEventListener('rollback', ({ calls, isTruncated }) => {
+    for (const call of calls) report(call);
+    if (!isTruncated) return;
+    const error = new Error('Some older changes may have been lost.');
+    report({ name: '', input: null, fate: 'rejected', error });
   });
+}
 
-  // If the other side's calls are replayed, they replace older work without a rollback here.
-  let before = board.value;
-  board.subscribe(() => {
-    const { cards, removedApart } = board.value;
-    for (const [id, { title, renamed }] of cards === before.cards
-      ? []
-      : Object.entries(before.cards)) {
-      if (renamed?.by !== board.user) continue;
-      const card = cards[id];
-      const isReplaced =
-        card?.renamed && card.renamed.at > renamed.at && card.renamed.was !== title;
-      if (isReplaced && card.renamed?.by !== board.user && card.title !== title)
-        show(`Your title “${title}” was undone, because there is a newer one.`);
-      if (!card && removedApart?.includes(id)) show(`Your card “${title}” has been deleted.`);
-    }
-    before = board.value;
-  });
+/** Returns the same actions, which also report each edit that the host refuses. */
+export function reportRejections<Actions extends object>(actions: Actions, report: Report) {
+  const wrapped = Object.entries(actions).map(([name, action]) => [
+    name,
+    (input: unknown) =>
+      action(input).catch((error: { code?: string }) => {
+        // After `left`, the edit is saved, and the next visit sends it.
+        if (error.code !== 'left') report({ name, input, fate: 'rejected', error });
+      }),
+  ]);
+  return Object.fromEntries(wrapped) as Actions;
 }

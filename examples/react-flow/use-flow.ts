@@ -6,9 +6,9 @@ import {
   type ReactFlowProps,
   useReactFlow,
 } from '@xyflow/react';
-import { useMemo, useState } from 'react';
+import { useMemo, useRef, useState } from 'react';
 import type { joinBoard } from './board.ts';
-import type { Card, Edge, Positions } from './model.ts';
+import { type Card, contentOf, type Edge, type Moves, type Positions } from './model.ts';
 import { toPeople } from './presence.ts';
 
 export type Board = RoomSnapshot<Awaited<ReturnType<typeof joinBoard>>>;
@@ -26,10 +26,12 @@ const toEdge = (id: string, edge: Edge) => ({ id, ...edge });
 
 /** Connects a room to React Flow. Returns the props for `<ReactFlow>`. */
 export function useFlow(board: Board, hasViewers: boolean): ReactFlowProps {
-  const { preview, actions, presence } = board;
+  const { preview, actions, presence, room } = board;
   const { screenToFlowPosition } = useReactFlow();
   const [local, setLocal] = useState<Locals>({});
   const [ownDrag, setOwnDrag] = useState<Positions>({});
+  /** The `lastMove` of each held card when its drag began. The drag hides any later one. */
+  const held = useRef<Record<string, string>>({});
   const nodes = useItems(preview.cards, local, toNode);
   const edges = useItems(preview.edges, local, toEdge);
   // Compared by content, or every cursor movement would rerender the canvas.
@@ -50,15 +52,21 @@ export function useFlow(board: Board, hasViewers: boolean): ReactFlowProps {
   function onChange(changes: NodeChangeset | EdgeChangeset) {
     const changed: Locals = {};
     const drag: Positions = {};
-    const drop: Positions = {};
+    const drop: Moves = {};
+    const stillHeld: Record<string, string> = {};
     for (const change of changes) {
       if (change.type === 'select') changed[change.id] = { selected: change.selected };
       if (change.type === 'dimensions') changed[change.id] = { measured: { ...change.dimensions } };
-      if (change.type === 'position' && change.position)
-        (change.dragging ? drag : drop)[change.id] = change.position;
+      if (change.type !== 'position' || !change.position) continue;
+
+      const { id, position, dragging } = change;
+      const after = held.current[id] ?? room.preview.cards[id]?.lastMove ?? '';
+      if (dragging) [drag[id], stillHeld[id]] = [position, after];
+      else drop[id] = { ...position, after };
     }
     if (!isEmpty(changed)) setLocal((all) => merge(all, changed));
     if (isEmpty(drag) && isEmpty(drop)) return;
+    held.current = stillHeld;
     setOwnDrag(drag);
     if (isEmpty(drop)) return presence.update({ drag });
     // Others would see the card jump back if the drag ended before the move reached them.
@@ -74,8 +82,12 @@ export function useFlow(board: Board, hasViewers: boolean): ReactFlowProps {
     onNodesChange: onChange,
     onEdgesChange: onChange,
     isValidConnection: ({ source, target }) => source !== target,
-    onConnect: ({ source, target }) => actions.connect({ source, target }),
-    onDelete: ({ nodes, edges }) => actions.remove([...nodes, ...edges].map(({ id }) => id)),
+    onConnect: ({ source, target }) =>
+      actions.connect({ source, target, seen: contentOf(preview, [source, target]).cards }),
+    onDelete({ nodes, edges }) {
+      const ids = [...nodes, ...edges].map(({ id }) => id);
+      void actions.remove(contentOf(preview, ids));
+    },
     onPointerMove: ({ clientX: x, clientY: y }) =>
       presence.update({ cursor: screenToFlowPosition({ x, y }) }),
     onPointerLeave: () => presence.update({ cursor: null }),

@@ -4,4 +4,5 @@ import { boardSecret } from '../board.ts';
 import { mount } from '../main.tsx';
 
 const server = String(new URLSearchParams(location.search).get('server'));
-mount(document.body, { secret: boardSecret(), server, name: 'Ada', invitation: location.href });
+const props = { secret: boardSecret(), server, name: 'Ada', invitation: location.href };
+mount(document.body, props, (error) => document.body.append(String(error)));

@@ -1,4 +1,4 @@
-// The tests without a server are in demo/e2e/board.spec.ts.
+// The tests without a server are in demo/e2e/board.spec.ts and board-edits.spec.ts.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
