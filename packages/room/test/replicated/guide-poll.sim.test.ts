@@ -46,3 +46,17 @@ test("the guide's poll waits while nobody has a majority, and then counts every 
   await heal(sim);
   expect(results()).toEqual(Array(3).fill('accepted'));
 });
+
+test("the guide's poll stays closed, however often a cut-off guest has clicked", async () => {
+  const { sim, agree, results } = await openPoll();
+  await drive(sim, agree('n1'));
+  sim.net.partition([['n3']]);
+  const clicks = await drive(sim, Promise.allSettled(Array.from({ length: 8 }, () => agree('n3'))));
+  expect(new Set(clicks.map(({ reason }) => reason?.message))).toEqual(
+    new Set(['Too few voters are online']),
+  );
+  await sim.run(90_000);
+
+  await heal(sim);
+  expect(results()).toEqual(Array(3).fill('rejected'));
+});
