@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
 import { ChatRoom } from '../../common/chat-room.ts';
-import { importServer, serve } from '../../common/serve.mjs';
+import { serve } from '../../common/serve.mjs';
 import { PATIENTLY, Tabs } from '../../common/tabs.ts';
 import { Deployment, pageOf } from '../../test/deployment.ts';
 import { createBackend } from '../server.ts';
@@ -65,7 +65,7 @@ it.each([
 
 it('the list keeps up with events that come faster than its query, and errors are Errors', async () => {
   const room = new ChatRoom();
-  const backend = (await importServer('graphql')).createBackend(room, 300);
+  const backend = createBackend(room, 300);
   const site = await serve('graphql', { port: 0, ...backend });
   const tabs = await Tabs.launch(String(site.local[0]));
   const traffic = setInterval(

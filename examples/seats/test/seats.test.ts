@@ -1,15 +1,16 @@
 import { createSecret } from '@doyen/room';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { importServer, serve } from '../../common/serve.mjs';
+import { serve } from '../../common/serve.mjs';
 import { PATIENTLY, Tabs } from '../../common/tabs.ts';
+import * as backend from '../server.ts';
 
 describe('seat booking in the tabs of one browser', () => {
   let site: Awaited<ReturnType<typeof serve>>;
   let tabs: Tabs;
 
   beforeAll(async () => {
-    site = await serve('seats', { port: 0, ...(await importServer('seats')) });
+    site = await serve('seats', { port: 0, ...backend });
     tabs = await Tabs.launch(`${site.local[0]}#room=${createSecret()}`);
   });
 
