@@ -3,8 +3,6 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { build } from 'esbuild';
 import { type Fence, httpFence } from '../../src/fence/index.ts';
 import type { FenceClient, FenceHarness } from '../../src/testing/contracts/fence-contract.ts';
 
@@ -25,35 +23,19 @@ export function httpClient(
   };
 }
 
-/** Bundles the test server into a single file. */
-export async function buildServer(): Promise<{ script: string; remove(): Promise<void> }> {
-  const folder = await mkdtemp(join(tmpdir(), 'doyen-server-'));
-  const script = join(folder, 'server.mjs');
-  await build({
-    entryPoints: [fileURLToPath(new URL('http-server.ts', import.meta.url))],
-    outfile: script,
-    bundle: true,
-    platform: 'node',
-    format: 'esm',
-  });
-  return { script, remove: () => rm(folder, { recursive: true }) };
-}
-
 /** Runs the server in a child process, which `restart()` kills. */
 export class HttpBench implements FenceHarness {
-  readonly #script: string;
   readonly #folder: string;
   #child: ChildProcess | undefined;
   #url = '';
 
-  static async start(script: string): Promise<HttpBench> {
-    const bench = new HttpBench(script, await mkdtemp(join(tmpdir(), 'doyen-fence-')));
+  static async start(): Promise<HttpBench> {
+    const bench = new HttpBench(await mkdtemp(join(tmpdir(), 'doyen-fence-')));
     await bench.#start();
     return bench;
   }
 
-  private constructor(script: string, folder: string) {
-    this.#script = script;
+  private constructor(folder: string) {
     this.#folder = folder;
   }
 
@@ -81,7 +63,8 @@ export class HttpBench implements FenceHarness {
   }
 
   async #start(): Promise<void> {
-    const child = spawn(process.execPath, [this.#script, this.#folder], {
+    const script = join(import.meta.dirname, 'http-server.ts');
+    const child = spawn(process.execPath, [script, this.#folder], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     this.#child = child;

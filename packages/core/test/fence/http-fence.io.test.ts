@@ -1,24 +1,18 @@
 import * as fc from 'fast-check';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { MAX_EPOCH } from '../../src/base/epoch.ts';
 import { fenceHeader, parseFenceHeader } from '../../src/fence/http-header.ts';
 import { fetchGuard, httpFence, memoryFence } from '../../src/fence/index.ts';
 import { fenceContract } from '../../src/testing/contracts/fence-contract.ts';
-import { buildServer, HttpBench, httpClient } from './http-bench.ts';
+import { HttpBench, httpClient } from './http-bench.ts';
 import { token } from './token.ts';
 
 const URL = 'http://resource.test/';
 
 describe('X3: httpFence against nodeGuard, with killed processes', () => {
-  let server: Awaited<ReturnType<typeof buildServer>>;
-  beforeAll(async () => {
-    server = await buildServer();
-  });
-  afterAll(() => server.remove());
-
   fenceContract({
     suite: { describe, it },
-    setup: () => HttpBench.start(server.script),
+    setup: () => HttpBench.start(),
     teardown: (bench) => bench.stop(),
   });
 });

@@ -4,29 +4,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { fileStore } from '@doyen/core/store';
-import { build } from 'esbuild';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Orders } from './file-writer.ts';
 
 const [OLD, NEXT] = [Uint8Array.of(1, 1), Uint8Array.of(2, 2)];
 
 describe.runIf(process.platform === 'linux')('fileStore() in real processes', () => {
-  let tools: string;
   let folder: string;
   const children: ChildProcess[] = [];
 
-  beforeAll(async () => {
-    tools = await mkdtemp(join(tmpdir(), 'doyen-writer-'));
-    await build({
-      entryPoints: [fileURLToPath(new URL('file-writer.ts', import.meta.url))],
-      outfile: join(tools, 'writer.mjs'),
-      bundle: true,
-      platform: 'node',
-      format: 'esm',
-    });
-  });
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'doyen-store-'));
   });
@@ -34,11 +21,10 @@ describe.runIf(process.platform === 'linux')('fileStore() in real processes', ()
     for (const child of children.splice(0)) child.kill('SIGKILL');
     await rm(folder, { recursive: true });
   });
-  afterAll(() => rm(tools, { recursive: true }));
 
   function start(orders: Omit<Orders, 'path'>) {
     const given = JSON.stringify({ path: join(folder, 'record'), ...orders });
-    const child = spawn(process.execPath, [join(tools, 'writer.mjs'), given], {
+    const child = spawn(process.execPath, [join(import.meta.dirname, 'file-writer.ts'), given], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     children.push(child);

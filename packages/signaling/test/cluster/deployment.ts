@@ -1,26 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { build } from 'esbuild';
 import { WebSocket } from 'ws';
 import { connectSignaling, type SignalingClient } from '../../src/internal.ts';
 import type { ClientName } from '../hosts/backplanes.ts';
 import { Broker } from '../hosts/broker.ts';
 import { untilFetched } from '../once.ts';
-
-const {
-  outputFiles: [PROGRAM],
-} = await build({
-  entryPoints: [path.join(import.meta.dirname, 'program.ts')],
-  write: false,
-  bundle: true,
-  platform: 'node',
-  format: 'cjs',
-  logLevel: 'error',
-});
 
 /** A server instance in a child process. */
 export class Instance {
@@ -53,30 +39,26 @@ export class Deployment {
   readonly broker: Broker;
   /** The round-robin pool for `connect()`. */
   readonly instances: Instance[] = [];
-  readonly #folder: string;
   readonly #children: ChildProcess[] = [];
   readonly #clients: SignalingClient[] = [];
   #turn = 0;
 
   static async start(client: ClientName, count: number): Promise<Deployment> {
-    const folder = await mkdtemp(path.join(tmpdir(), 'doyen-instances-'));
-    await writeFile(path.join(folder, 'program.cjs'), PROGRAM?.contents ?? '');
-    const deployment = new Deployment(folder, await Broker.start(client));
+    const deployment = new Deployment(await Broker.start(client));
     await Promise.all(Array.from({ length: count }, () => deployment.add()));
     await deployment.agreed();
     return deployment;
   }
 
-  private constructor(folder: string, broker: Broker) {
-    this.#folder = folder;
+  private constructor(broker: Broker) {
     this.broker = broker;
   }
 
   async add(namespace = 'default'): Promise<Instance> {
-    const program = path.join(this.#folder, 'program.cjs');
+    const program = path.join(import.meta.dirname, 'program.ts');
     const child = spawn(
       process.execPath,
-      [program, this.broker.client, this.broker.at, namespace],
+      ['--conditions=doyen-source', program, this.broker.client, this.broker.at, namespace],
       { stdio: ['ignore', 'pipe', 'ignore'] },
     );
     this.#children.push(child);
@@ -123,7 +105,6 @@ export class Deployment {
     for (const client of this.#clients) client.close();
     for (const child of this.#children) child.kill('SIGKILL');
     await this.broker.close();
-    await rm(this.#folder, { recursive: true });
   }
 }
 

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { fileURLToPath } from 'node:url';
 import { type DoyenNode, join } from '@doyen/core';
 import * as datachannel from 'node-datachannel/polyfill';
 import type { Page } from 'playwright-core';
@@ -11,7 +12,6 @@ import type { Site } from '../../../../test-support/site.ts';
 import { Recorder } from '../../../core/src/testing/contracts/recorder.ts';
 import { webrtc } from '../../src/index.ts';
 import type { TestMember, TestPage } from './app/main.ts';
-import { buildPeer } from './build-peer.ts';
 import { APP, serveApp } from './serve-app.ts';
 
 declare const page: TestPage;
@@ -79,7 +79,8 @@ describe('Chromium', () => {
       detection: DETECTION,
       signaling: site.signaling,
     });
-    const child = spawn(process.execPath, [await buildPeer(), given], {
+    const peer = fileURLToPath(new URL('peer.ts', import.meta.url));
+    const child = spawn(process.execPath, ['--conditions=doyen-source', peer, given], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     children.push(child);

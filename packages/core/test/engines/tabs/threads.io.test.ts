@@ -1,35 +1,14 @@
 import { once } from 'node:events';
-import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
-import { build } from 'esbuild';
 import { expect, it } from 'vitest';
 import { join } from '../../../src/index.ts';
 import { broadcastChannel } from '../../../src/transport/index.ts';
 
-const member = `
-  import { workerData, parentPort } from 'node:worker_threads';
-  import { join } from '@doyen/core';
-  import { broadcastChannel } from '@doyen/core/transport';
-  const node = await join({ ...workerData, transport: broadcastChannel() });
-  parentPort.once('message', () => node.leave());
-  node.leadership.addEventListener('change', ({ leader }) => {
-    if (leader) parentPort.postMessage(leader.id);
-  });`;
-
 it('B1: a Node worker thread can join, and exits once its node has left', async () => {
-  const { outputFiles } = await build({
-    stdin: { contents: member, resolveDir: fileURLToPath(new URL('.', import.meta.url)) },
-    bundle: true,
-    write: false,
-    platform: 'node',
-    format: 'esm',
-    conditions: ['doyen-source'],
-  });
-  const code = `data:text/javascript,${encodeURIComponent(outputFiles[0]?.text ?? '')}`;
   const node = await join({ cluster: 'threads', id: 'main', transport: broadcastChannel() });
   await node.leadership.waitForLeader();
   const workerData = { cluster: 'threads', id: 'thread' };
-  const thread = new Worker(new URL(code), { workerData });
+  const thread = new Worker(new URL('thread-member.ts', import.meta.url), { workerData });
   try {
     const leaders: string[] = [];
     thread.on('message', (leader: string) => leaders.push(leader));
