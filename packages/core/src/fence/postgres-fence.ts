@@ -16,9 +16,9 @@ import { begin, commit, runEffect, withConnection } from './postgres-transaction
 export interface PostgresFenceOptions<Client extends PostgresClient = PostgresClient>
   extends FenceOptions {
   /**
-   * A `Pool` from `pg`. The fence listens for `error` events on it and its clients, so that a lost
-   * connection does not crash the process. Set the pool's `connectionTimeoutMillis` and
-   * `query_timeout` to limit the wait for a database that does not respond.
+   * A `Pool` from `pg` 8.21 or later. The fence listens for `error` events on it and its clients,
+   * so that a lost connection does not crash the process. Set the pool's `connectionTimeoutMillis`
+   * and `query_timeout` to limit the wait for a database that does not respond.
    *
    * The pool's fences keep to the first table `doyen_fences` that they find in its `search_path`,
    * even if that changes later.
@@ -43,7 +43,7 @@ export interface PostgresFenceOptions<Client extends PostgresClient = PostgresCl
  * `admit()` passes on the errors of the effect and of `pg`. It rejects with the {@link DoyenError}
  * code `fence-failed` if the connection closes, or the effect is idle for too long, ignores a failed
  * statement or misuses its client. A damaged mark is `storage-corrupt`, one from a newer release is
- * `outdated-version`, and a full queue is `busy`.
+ * `outdated-version`, a full queue is `busy`, and a client of an older `pg` is `unsupported`.
  *
  * @param options - The pool and the key for the high-water mark.
  * @returns A fence whose effects are functions that receive a client of the pool.

@@ -4,8 +4,8 @@ export interface PostgresClient {
   release(destroy?: boolean): void;
   on(event: 'error', listener: (error: Error) => void): unknown;
   off(event: 'error', listener: (error: Error) => void): unknown;
-  /** Returns `'I'` outside a transaction. Older versions of `pg` lack this method. */
-  getTransactionStatus?(): string | null;
+  /** Returns `'I'` outside a transaction. `pg` has this method since 8.21. */
+  getTransactionStatus(): string | null;
 }
 
 /** The part of a `Pool` from `pg` that the fence uses. */

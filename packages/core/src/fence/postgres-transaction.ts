@@ -31,6 +31,11 @@ export async function withConnection<Client extends PostgresClient, Result>(
 
 /** Starts a transaction that a frozen process cannot hold open. */
 export async function begin(client: PostgresClient): Promise<void> {
+  // Without it, a query after the effect's own COMMIT would run unfenced.
+  if (typeof client.getTransactionStatus !== 'function') {
+    throw new DoyenError('unsupported', NO_STATUS);
+  }
+
   // At a stricter level, a call that has waited for the row would fail instead of reading it.
   await client.query(`
     BEGIN ISOLATION LEVEL READ COMMITTED;
@@ -52,7 +57,7 @@ export async function runEffect<Client extends PostgresClient, Result>(
 
   const query: PostgresClient['query'] = (...args) => {
     if (hasEnded) return Promise.reject(failure(USED_LATE));
-    if (client.getTransactionStatus?.() === 'I') return Promise.reject(failure(ENDED_BY_EFFECT));
+    if (client.getTransactionStatus() === 'I') return Promise.reject(failure(ENDED_BY_EFFECT));
     // PostgreSQL only warns about a nested BEGIN. The matching COMMIT would then save the writes of
     // a call that fails, and every retry would repeat them.
     if (isBegin(args[0])) return Promise.reject(failure(NESTED));
@@ -130,6 +135,8 @@ const FAILED_TRANSACTION = '25P02';
 const IDLE_TIMEOUT = '25P03';
 const NO_SAVEPOINT = '3B001';
 
+const NO_STATUS =
+  "postgresFence(): the pool's clients lack getTransactionStatus(). Pass a Pool from pg 8.21 or later.";
 const USED_LATE =
   'the client was used after its effect had ended, so the query did not run. Await every query inside the effect.';
 const ENDED_BY_EFFECT =

@@ -274,6 +274,17 @@ describe('lost connections', () => {
   });
 });
 
+it('X5b: refuses a client without getTransactionStatus(), and writes nothing', async () => {
+  const { fence, pool, effects } = await setUp();
+  pool.on('connect', (client) => Object.assign(client, { getTransactionStatus: undefined }));
+
+  await expect(fence.admit(token(1), (client) => append(client, 'a'))).rejects.toMatchObject({
+    code: 'unsupported',
+    message: expect.stringContaining('pg 8.21 or later'),
+  });
+  expect([await effects(), await fence.highestEpoch()]).toEqual([[], 0]);
+});
+
 describe('the table', () => {
   it('X5e: six replicas can create it together', async () => {
     const { replica, sql } = await setUp();
