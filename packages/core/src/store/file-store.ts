@@ -1,3 +1,4 @@
+import { bytesToHex, randomBytes } from '@noble/hashes/utils.js';
 import { DoyenError } from '../base/error.ts';
 import type { Journal } from '../base/journal.ts';
 import { Backoff } from '../platform/backoff.ts';
@@ -90,7 +91,7 @@ export class FileMedium implements Medium {
   }
 
   async #attempt(next: Uint8Array, previous: Uint8Array | null): Promise<Outcome> {
-    const tempName = `${this.#place.name}.${randomName()}${TEMP_SUFFIX}`;
+    const tempName = `${this.#place.name}.${bytesToHex(randomBytes(8))}${TEMP_SUFFIX}`;
     let outcome: Outcome = 'contended';
     try {
       await this.#create(tempName, next);
@@ -164,14 +165,10 @@ function contentOf(file: OpenFile): Promise<Uint8Array> {
   return readBytes(file, { offset: 0, length: MAX_RECORD_BYTES + 1 });
 }
 
+/** Writers of every release must recognize each other's files, or two of them could succeed. */
 function isTempFile(entry: string, name: string): boolean {
   if (!entry.startsWith(`${name}.`) || !entry.endsWith(TEMP_SUFFIX)) return false;
   return /^[0-9a-f]{16}$/.test(entry.slice(name.length + 1, -TEMP_SUFFIX.length));
-}
-
-function randomName(): string {
-  const bytes = crypto.getRandomValues(new Uint8Array(8));
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
 function sleep(ms: number): Promise<void> {

@@ -1,3 +1,4 @@
+/// <reference lib="esnext.collection" />
 import { inspect } from 'node:util';
 import { FaultWarnings } from '@doyen/core/internal';
 import { NO_ROOM, reporterOf } from '../server/options.ts';
@@ -48,11 +49,10 @@ export class ErrorLog {
   }
 
   #reportOnce(key: string, error: unknown, context: typeof NO_ROOM): void {
-    const rooms = this.#reported.get(key) ?? new Set();
+    const rooms = this.#reported.getOrInsertComputed(key, () => new Set());
     if (rooms.has(context.roomId) || rooms.size >= MAX_REPORTED_ROOMS) return;
 
     rooms.add(context.roomId);
-    this.#reported.set(key, rooms);
     this.#report(error, context);
   }
 }

@@ -1,3 +1,4 @@
+/// <reference lib="es2024.collection" />
 // Quotas for a room's sockets and memory. When a limit is reached, the room evicts a socket of the
 // principal that uses the most, so that one client cannot lock the others out.
 import { MAX_WHOLE_BYTES } from '@doyen/core/internal/network';
@@ -55,13 +56,8 @@ export function heaviest<Item extends { readonly principal: string }>(
   items: readonly Item[],
   weigh: (item: Item) => number,
 ): Item | undefined {
-  const totals = new Map<string, number>();
-  for (const item of items) {
-    totals.set(item.principal, (totals.get(item.principal) ?? 0) + weigh(item));
-  }
-  const top = maxBy([...totals.keys()], (principal) => totals.get(principal) ?? 0);
-  const own = items.filter(({ principal }) => principal === top);
-  return maxBy(own, weigh);
+  const groups = [...Map.groupBy(items, ({ principal }) => principal).values()];
+  return maxBy(maxBy(groups, (group) => sum(group, weigh)) ?? [], weigh);
 }
 
 function visitorsOf(principal: string, visitors: readonly Visitor[]): Visitor[] {
