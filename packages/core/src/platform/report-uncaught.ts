@@ -6,5 +6,6 @@ import { isBrowser } from './runtime.ts';
  * process.
  */
 export function reportUncaught(error: unknown): void {
+  // Node has no `reportError()`, and passes for a browser in tests that install a fake IndexedDB.
   if (isBrowser()) globalThis.reportError?.(error);
 }

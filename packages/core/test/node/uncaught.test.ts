@@ -54,6 +54,11 @@ it('J11: only logs on a server, whose reportError() may end the process', async 
   expect(reportError).not.toHaveBeenCalled();
 });
 
+it('J11: does not throw in Node with a fake IndexedDB, where reportError() is missing', () => {
+  vi.stubGlobal('reportError', undefined);
+  expect(() => reportUncaught(BUG)).not.toThrow();
+});
+
 it('J11a: a fence that is down, or has rejected the term, is not a bug', async () => {
   const { harness, node } = openTab();
   void node.leadership.lead(() => undefined, { fences: [{ open: async () => bug() }] });

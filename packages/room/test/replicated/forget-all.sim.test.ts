@@ -185,6 +185,14 @@ test('R26b: a room whose storage hangs does not keep the others from being empti
   expect(stored().match(/secret/g)).toHaveLength(1);
 });
 
+test('R26b: rejects as soon for 500 rooms whose storage hangs as for one', async () => {
+  const { sim, fill, forget } = browser();
+  await fill(500);
+  const hung = (_real: Journal, key: string) =>
+    key === 'copies' ? {} : { read: () => new Promise<never>(() => undefined) };
+  await expect(drive(sim, forget(hung), 21_000)).rejects.toThrow('did not answer');
+});
+
 test.each(['read', 'write', 'hang'] as const)(
   'R26b: rejects during "%s", and works afterward',
   async (failure) => {

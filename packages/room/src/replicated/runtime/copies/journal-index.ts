@@ -168,7 +168,7 @@ export class CopiesIndex {
 
   /**
    * Runs a few tasks at a time. If all started together, each would take as long as all, and time
-   * out.
+   * out. A failure ends its worker, or storage that hangs would cost a timeout for every batch.
    */
   async #forEach(keys: readonly string[], task: (key: string) => Promise<unknown>): Promise<void> {
     const queue = [...keys];
