@@ -4,27 +4,27 @@ import type { SignalingClient } from '@doyen/signaling/internal';
 import type { Faults } from './faults.ts';
 import type { CheckedOptions } from './options.ts';
 
-export interface SetupWatch {
-  /**
-   * Fails the node, if the first attempt reveals the error. After that attempt, the node may be at
-   * work offline, and must not be closed just because the network has returned.
-   */
-  onError: ((code: FailureCode, message: string) => void) | undefined;
-}
+export type OnSetupError = (code: FailureCode, message: string) => void;
 
-/** Reports a signaling server that lacks what this node relies on (W15a, W19f). */
+/**
+ * Reports a signaling server that lacks what this node relies on (W15a, W19f).
+ *
+ * @param fail - Fails the node, if the first attempt reveals the error. After that attempt, the
+ * node may be at work offline, and must not be closed just because the network has returned.
+ */
 export function watchSetup(
   client: SignalingClient,
   options: CheckedOptions,
   faults: Faults,
-): SetupWatch {
-  const watch: SetupWatch = { onError: undefined };
+  fail: OnSetupError | undefined,
+): void {
+  let isFirstAttempt = true;
 
   client.addEventListener('statechange', () => {
     const { state, reason } = client;
     if (state === 'connecting') return;
-    const { onError } = watch;
-    watch.onError = undefined;
+    const onError = isFirstAttempt ? fail : undefined;
+    isFirstAttempt = false;
 
     if (reason === 'no authorize') {
       faults.report('signaling-refused', UNCHECKED, { kind: reason });
@@ -34,8 +34,6 @@ export function watchSetup(
       onError?.('ice-servers-failed', NO_ICE_SERVERS);
     }
   });
-
-  return watch;
 }
 
 /** Without STUN or TURN, members on different networks never meet, and each elects itself. */

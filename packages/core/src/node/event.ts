@@ -78,6 +78,8 @@ export interface FaultEvent extends Event {
   readonly message: string;
   /** The underlying error, if there is one. */
   readonly cause?: unknown;
+  /** @internal Whether the cause is not a bug, although `code` usually means one (J11a). */
+  readonly isExpected?: boolean;
 }
 
 /** The `change` event of `node.leadership`. */

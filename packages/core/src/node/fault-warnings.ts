@@ -27,14 +27,10 @@ const OUTAGES: readonly DoyenErrorCode[] = [
   'worker-failed',
 ];
 
-/** The events with one of those fault codes that have another cause, such as an outage. */
-export const expectedFaults = new WeakSet<Event>();
-
 /** Whether a fault should reach error monitoring, as it would if Doyen had not caught it (J11). */
-export function isBug(fault: FaultEvent): boolean {
-  const { code, cause } = fault;
+export function isBug({ code, cause, isExpected }: FaultEvent): boolean {
   const isOutage = cause instanceof DoyenError && OUTAGES.includes(cause.code);
-  return THROWS.includes(code) && !isOutage && !expectedFaults.has(fault);
+  return THROWS.includes(code) && !isOutage && !isExpected;
 }
 
 /** Logs the faults that no listener received. */
