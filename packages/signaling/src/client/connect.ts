@@ -9,7 +9,8 @@ import {
 } from '@doyen/core/internal';
 import { isRoomId } from '@doyen/core/internal/network';
 import { MAX_META_BYTES } from '../protocol/protocol.ts';
-import { type ClientOptions, SignalingClient } from './client.ts';
+import { SignalingClient } from './client.ts';
+import type { ClientOptions } from './options.ts';
 
 /** Options for {@link connectSignaling}. */
 export interface SignalingOptions extends ClientOptions {
