@@ -1,11 +1,10 @@
 // Each function starts a contender's processes in `cluster`, and returns those that compete for
 // leadership.
-import { once } from 'node:events';
-import { createServer } from 'node:net';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createSecret } from '@doyen/core/websocket';
 import { etcd, etcdctl } from '../../test-support/brokers/etcd.mjs';
+import { freePort } from '../../test-support/programs/free-port.mjs';
 import { until } from '../until.mjs';
 
 const REPLICA = fileURLToPath(new URL('replica.mjs', import.meta.url));
@@ -59,20 +58,4 @@ export async function startEtcdLock(cluster) {
 
 const nameOf = (port) => `replica-${port}`;
 const urlOf = (port) => `http://127.0.0.1:${port}`;
-
-/**
- * Below the ephemeral range, so that no outgoing socket takes a port before its replica listens.
- */
-let nextPort = 20_000 + Math.floor(Math.random() * 10_000);
-
-async function freePorts(count) {
-  const ports = [];
-  while (ports.length < count) {
-    const port = nextPort++;
-    const server = createServer().listen(port, '127.0.0.1');
-    if (!(await once(server, 'listening').catch(() => false))) continue;
-    await once(server.close(), 'close');
-    ports.push(port);
-  }
-  return ports;
-}
+const freePorts = (length) => Array.fromAsync({ length }, freePort);

@@ -3,10 +3,11 @@ import { json, text } from 'node:stream/consumers';
 import { chromium, type Page } from 'playwright-core';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { createSignalingServer } from '../../packages/signaling/src/node/server.ts';
-import { freePort, startNginx } from '../../test-support/brokers/nginx.mjs';
+import { startNginx } from '../../test-support/brokers/nginx.mjs';
 import { EVENTUALLY, hang } from '../../test-support/browsers/chromium-fixture.ts';
 import { headlessOptions } from '../../test-support/browsers/chromium-options.mjs';
 import { buildApp } from '../../test-support/guide-app.ts';
+import { freePort } from '../../test-support/programs/free-port.mjs';
 import { Site } from '../../test-support/site.ts';
 import { readSnippet } from '../../test-support/snippet.mjs';
 

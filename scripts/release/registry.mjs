@@ -1,5 +1,4 @@
-import { once } from 'node:events';
-import { createServer } from 'node:net';
+import { freePort } from '../../test-support/programs/free-port.mjs';
 import { Sandbox } from './sandbox.mjs';
 
 const VERDACCIO = 'verdaccio@6.10.4';
@@ -37,12 +36,4 @@ export async function startRegistry() {
 function withoutNpmSettings() {
   const names = Object.keys(process.env).filter((name) => /^(p?npm_|NODE_AUTH_TOKEN$)/i.test(name));
   return Object.fromEntries(names.map((name) => [name, undefined]));
-}
-
-async function freePort() {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address();
-  await once(server.close(), 'close');
-  return port;
 }

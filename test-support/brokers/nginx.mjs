@@ -1,8 +1,7 @@
-import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { freePort } from '../programs/free-port.mjs';
 import { ServerProgram } from './server-program.mjs';
 
 export const nginx = new ServerProgram({
@@ -33,15 +32,6 @@ export async function startNginx(site, main = 'events {}') {
     removeFolder();
     throw error;
   }
-}
-
-/** Asks the system for a port, because nginx does not accept port 0. */
-export async function freePort() {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
-  await once(server.close(), 'close');
-  return port;
 }
 
 /**

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePort } from './nginx.mjs';
+import { freePort } from '../programs/free-port.mjs';
 import { startRedis } from './redis.mjs';
 
 /** @typedef {(cleanup: () => Promise<void>) => void} OnFinished */

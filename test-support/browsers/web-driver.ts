@@ -1,6 +1,5 @@
-import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { freePort } from '../programs/free-port.mjs';
 import { ProcessGroup } from './process-group.ts';
 
 /** One session of the classic WebDriver protocol, with the driver and the browser behind it. */
@@ -71,15 +70,6 @@ async function untilReady(url: string): Promise<void> {
     if (status instanceof Response) return;
     if (performance.now() > endMs) throw status;
   }
-}
-
-/** The driver does not report its port, so one must be chosen for it. */
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  return port;
 }
 
 const START_LIMIT_MS = 20_000;

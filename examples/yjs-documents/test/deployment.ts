@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import * as Y from 'yjs';
-import { freePort } from '../../../test-support/brokers/nginx.mjs';
+import { freePort } from '../../../test-support/programs/free-port.mjs';
 
 /** Runs the printed server in a folder of its own. */
 export class Deployment {

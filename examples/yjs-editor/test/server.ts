@@ -5,7 +5,7 @@ import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import * as Y from 'yjs';
-import { freePort } from '../../../test-support/brokers/nginx.mjs';
+import { freePort } from '../../../test-support/programs/free-port.mjs';
 
 const example = path.join(import.meta.dirname, '..');
 

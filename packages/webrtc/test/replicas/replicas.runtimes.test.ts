@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
@@ -12,6 +12,7 @@ import { createSignalingServer } from '@doyen/signaling/node';
 import { build } from 'esbuild';
 import { type TestContext, test } from 'vitest';
 import { superviseGroup } from '../../../../test-support/programs/command.mjs';
+import { freePort } from '../../../../test-support/programs/free-port.mjs';
 import { root } from '../../../../test-support/programs/workspace.mjs';
 import { readSnippet } from '../../../../test-support/snippet.mjs';
 import { createSecret } from '../../src/index.ts';
@@ -54,23 +55,6 @@ const PROGRAMS = {
     ${readSnippet('docs/guide/devices.md', 'node-datachannel/polyfill')}
     await node.leadership.lead(checkMail);`,
 };
-
-/**
- * Returns a free port below the ephemeral range, so that no outgoing socket takes it during a
- * restart.
- */
-async function freePort(): Promise<number> {
-  const server = createServer().listen(nextPort++);
-  const isFree = await once(server, 'listening').then(
-    () => true,
-    () => false,
-  );
-  if (!isFree) return freePort();
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
-  return port;
-}
-let nextPort = 20_000 + Math.floor(Math.random() * 10_000);
 
 /** A TCP proxy in front of one replica. While it is stopped, it refuses connections. */
 async function startProxy(target: number) {
