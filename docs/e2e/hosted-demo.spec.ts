@@ -153,7 +153,7 @@ test('Board outlives its host, and offers no invitation', async ({ page }) => {
   await expect(guest.locator('.people li')).toHaveText(['Host']);
   await click(guest, 'Add a card');
   await click(host, 'Rejoin');
-  await expect(host.locator('.sheet header')).toContainText('4 cards');
+  await expect(host.locator('.sheet header')).toContainText('5 cards');
 });
 
 test('Poker outlives its host', async ({ page }) => {

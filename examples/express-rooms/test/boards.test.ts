@@ -10,7 +10,9 @@ import { startPostgres } from '../../../test-support/brokers/postgres.mjs';
 import { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
 import { root } from '../../../test-support/programs/workspace.mjs';
 import { PATIENTLY } from '../../common/tabs.ts';
+import { definition as canvas } from '../../react-flow/definition.ts';
 import { forgePresence, MALFORMED_PRESENCES, roomOf } from '../../react-flow/test/modified-page.ts';
+import { definition } from '../definition.ts';
 import { buildExample } from './build.ts';
 
 const GONE = 'This board has been deleted, or is not shared with you';
@@ -408,4 +410,8 @@ it('does not start in production until it is told where to keep the boards', asy
   const env = { NODE_ENV: 'production', SECRET: 'long and random', PORT: '0' };
   const starting = promisify(execFile)(process.execPath, [builtServer], { env, timeout: 30_000 });
   await expect(starting).rejects.toThrow('set DATA_DIR to a folder that survives deploys');
+});
+
+it("has the canvas's version, so that older code never runs its newer inputs", () => {
+  expect(definition.version).toBe(canvas.version);
 });
