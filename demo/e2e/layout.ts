@@ -19,6 +19,17 @@ function listMisfits(finger: number): string[] {
   const { scrollWidth } = document.documentElement;
   if (scrollWidth > innerWidth) misfits.push(`The page is ${scrollWidth} px wide`);
 
+  const splitWordsIn = (element: Element) =>
+    [...element.childNodes].flatMap((node) => {
+      const words = node instanceof Text ? [...node.data.matchAll(/\b\w{1,10}\b/g)] : [];
+      return words.flatMap(({ 0: word, index }) => {
+        const range = new Range();
+        range.setStart(node, index);
+        range.setEnd(node, index + word.length);
+        return range.getClientRects().length > 1 ? `“${word}” is split` : [];
+      });
+    });
+
   for (const element of document.querySelectorAll<HTMLElement>('body *')) {
     // These pan, scroll, fade out or break anywhere by design.
     const isExempt = element.closest(
@@ -40,16 +51,9 @@ function listMisfits(finger: number): string[] {
       if (element.clientWidth > 0) misfits.push(`${nameOf(element)} is cut off`);
     }
 
-    for (const node of element.childNodes) {
-      for (const { 0: word, index } of node instanceof Text
-        ? node.data.matchAll(/\b\w{1,10}\b/g)
-        : []) {
-        const range = new Range();
-        range.setStart(node, index);
-        range.setEnd(node, index + word.length);
-        if (range.getClientRects().length > 1) misfits.push(`“${word}” is split`);
-      }
-    }
+    // The devtools' tables are in a shadow root.
+    const cells = element.shadowRoot?.querySelectorAll('th, td') ?? [];
+    misfits.push(...[element, ...cells].flatMap(splitWordsIn));
 
     // A link in a sentence is exempt, as in WCAG.
     const isTarget = element.matches('button, nav a, a.button, label:has([type=radio])');

@@ -32,6 +32,12 @@ th, td { padding: 3px 8px 3px 0; font-weight: 400; text-align: left; vertical-al
 th:first-child { width: 40%; }
 th:nth-child(3) { width: 22%; }
 td { border-top: 1px solid var(--line); }
+.node { container-type: inline-size; }
+@container (width < 360px) {
+  table { table-layout: auto; overflow-wrap: normal; font-size: 12px; }
+  tr > :last-child { padding-right: 0; }
+  th:nth-child(n) { width: auto; }
+}
 th, .quiet { color: var(--quiet); }
 .error { color: var(--error); }
 `;
