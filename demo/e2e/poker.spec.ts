@@ -95,7 +95,7 @@ test('a player is shown a call that a merge has rejected', async ({ profiles, de
   for (const context of contexts) await context.close();
 });
 
-test('a guest is told to wait while the host is suspended', async ({ profiles, demo, room }) => {
+test('a guest is told why it cannot reach a suspended host', async ({ profiles, demo, room }) => {
   const [host, guest] = [await profiles.newPage(), await profiles.newPage()];
   await host.goto(`http://localhost:${demo.port}/poker.html#${room}`);
   await submit(host, 'Your name', 'Ada');
@@ -104,11 +104,14 @@ test('a guest is told to wait while the host is suspended', async ({ profiles, d
   await session.send('Debugger.enable');
   await session.send('Debugger.pause');
   await guest.goto(host.url());
-  await expect(guest.getByText('Waiting for the host…')).toBeVisible({ timeout: 30_000 });
+  await expect(guest.getByText('Cannot reach 1 player')).toBeVisible();
+  await expect(guest.getByText('or a network blocks WebRTC')).toBeVisible();
   await session.send('Debugger.disable');
   await expect(guest.getByText('Connected', { exact: true })).toBeVisible();
-  await submit(guest, 'Your name', 'Bob');
-  await expect(players(guest)).toHaveText(['Ada', 'Bob']);
+  await submit(guest, 'Your name', 'Christopher M');
+  await expect(players(guest)).toHaveText(['Ada', 'Christopher M']);
+  const name = players(guest).last();
+  await expect.poll(() => name.evaluate((span) => span.scrollWidth - span.clientWidth)).toBe(0);
   await Promise.all([host.close(), guest.close()]);
 });
 

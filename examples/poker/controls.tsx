@@ -60,9 +60,7 @@ export function Controls({ node, hint, self = 'This tab', onClose = close }: Con
         </button>
       </p>
       <p className="quiet">
-        {isOffline
-          ? `${self} is offline. Keep going: it carries on alone within about 20 seconds, and its changes merge when it returns.`
-          : hint}
+        {isOffline ? `${self} is offline. Keep going: its changes merge when it returns.` : hint}
       </p>
     </section>
   );

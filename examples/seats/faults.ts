@@ -6,7 +6,16 @@ import { network } from './offline-switch.ts';
 export function addFaultButtons(node: DoyenNode): void {
   const orders = node.channel('kill');
   orders.addEventListener('message', die);
-  element('#kill').onclick = () => {
+  const kill = element<HTMLButtonElement>('#kill');
+  const updateKill = () => {
+    // An order cannot reach another host from a tab that is offline.
+    const { current, isSelf } = node.leadership;
+    kill.disabled = !isSelf && (!current || network.isOffline);
+  };
+  node.leadership.addEventListener('change', updateKill);
+  updateKill();
+
+  kill.onclick = () => {
     const { current, isSelf } = node.leadership;
     if (isSelf) die();
     else if (current) orders.send(current.id, new Uint8Array());
@@ -16,6 +25,7 @@ export function addFaultButtons(node: DoyenNode): void {
     network.isOffline = isOffline;
     element('#offline').textContent = isOffline ? 'Go back online' : 'Take this tab offline';
     element('#offline-hint').hidden = !isOffline;
+    updateKill();
   };
 }
 

@@ -27,7 +27,7 @@ seats.addEventListener('rollback', ({ calls }) => {
     if (name === 'buy' && input.customer === customer) showNotice(input.seat, fate);
 });
 
-showRoom(seats.node);
+showRoom(seats);
 addFaultButtons(seats.node);
 showSeats(seats, customer, (seat) =>
   seats.preview[seat]

@@ -1,23 +1,27 @@
-import type { DoyenNode } from '@doyen/room';
+import type { Room } from '@doyen/room';
 import type { Replicated } from '@doyen/room/replicated';
 import { attempt, element } from '../common/page.ts';
 import type { Booking } from './seats.ts';
 
 const SEATS = [...'ABCD'].flatMap((row) => [...'123456'].map((column) => row + column));
+const UNREACHABLE = ' Others cannot be reached: they are offline, or a network blocks WebRTC.';
 
-export function showRoom(node: DoyenNode): void {
+export function showRoom(room: Pick<Room<unknown>, 'node' | 'unreachable' | 'subscribe'>): void {
+  const { node } = room;
   const render = () => {
     const { current, isSelf } = node.leadership;
     const count = node.members.filter(({ status }) => status === 'alive').length;
     const role = isSelf ? 'This tab is the host.' : 'This tab is a guest.';
     const line = element('#status');
     line.textContent = `${current ? role : 'Choosing a host…'} ${count} in the room.`;
+    if (room.unreachable > 0) line.append(UNREACHABLE);
     line.dataset['leader'] = String(isSelf);
     document.title = `${isSelf ? 'Host' : 'Guest'} · Seat booking`;
   };
   for (const type of ['memberjoin', 'memberleave', 'membersuspect', 'memberalive'] as const)
     node.addEventListener(type, render);
   node.leadership.addEventListener('change', render);
+  room.subscribe(render);
   render();
 }
 
