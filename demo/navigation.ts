@@ -15,6 +15,11 @@ export const PAGES = {
 const STAND_IN_NOTICE = `<p class="stand-in quiet">A worker in your browser stands in for the server.
   To try other devices, run <code>npm start</code> in a clone.</p>`;
 
+const WEBRTC_PAGES = ['election.html', 'picture.html', 'board.html', 'poker.html'];
+
+const WEBRTC_NOTICE = `<p id="no-webrtc" aria-live="polite"></p>
+  <script type="module" src="/src/network-probe.ts"></script>`;
+
 /** Some hosts serve `demo/` as `demo`, where every relative URL would point one folder too high. */
 const ADD_TRAILING_SLASH = `<script>
   if (location.pathname.endsWith('/demo'))
@@ -47,5 +52,6 @@ function markup(current: string, isHosted: boolean): string {
     <a href="%DOCS_URL%" target="_blank" rel="noopener">Docs</a>
   </nav>
   ${isHosted ? STAND_IN_NOTICE + ADD_TRAILING_SLASH : ''}
+  ${WEBRTC_PAGES.includes(current) ? WEBRTC_NOTICE : ''}
   <script type="module" src="/src/view/last-address.ts"></script>`;
 }

@@ -22,7 +22,7 @@ test('tabs edit one table, which persists after they all close', async ({ databa
   await first.page.getByRole('button', { name: 'Add a row' }).click();
   await second.page.getByRole('textbox', { name: 'Item' }).fill('apples');
   await second.page.getByRole('spinbutton', { name: 'Quantity' }).fill('7');
-  await second.page.getByRole('heading', { name: 'Shared table' }).click();
+  // The field still has the focus, as it does when a page reloads in the middle of an edit.
   await expect.poll(() => first.items()).toEqual(['apples', '7']);
   await first.page.close();
   await second.page.close();

@@ -62,11 +62,13 @@ test('Y71a, Y75: typing goes on through a failover and a restart, and no text is
   await expect(tab.cursors('Leo')).toHaveText(['Ada']);
   await expectAccessible(page, page.frames());
 
-  // The focus moves to Leo, whom the second click leaves open.
+  // The focus and the cursor move to Leo, whom the second click leaves open.
   const frame = page.frames()[1];
   await tab.type('Ada', '01');
+  await expect(tab.area('Leo')).toContainText('01');
   await tab.button('Close the leader').dblclick();
   await page.keyboard.type('23');
+  await expect.poll(async () => (await tab.texts()).at(-1)).toContain('0123');
   expect(frame?.isDetached()).toBe(true);
   await expect(tab.pane('Leo')).toContainText('holds the socket');
   await expect(tab.news).toContainText('Leo took over from Ada.');
@@ -98,6 +100,7 @@ test('an editor that closes while the whole demo is down returns with its text',
   await expect(tab.news).toContainText('server is gone');
   await tab.area('Ada').press('ControlOrMeta+a');
   await page.keyboard.type('01');
+  await expect.poll(() => tab.texts()).toEqual(['01', '01']);
   const failed = page.waitForEvent('console', (message) => /could not open/.test(message.text()));
   await tab.button('Close the leader').click();
   await tab.button('Restart the server').click({ force: true });
@@ -116,7 +119,7 @@ test('an editor that closes while the whole demo is down returns with its text',
   second.sync.stop();
   await page.reload();
   await expect(page.locator('.length')).toHaveText(['4 characters', '4 characters']);
-  expect(await tab.texts()).toEqual(Array(2).fill(expect.stringMatching(/^(0123|2301)$/)));
+  expect(await tab.texts()).toEqual(Array(2).fill('0123'));
   await page.close();
   await second.close();
 });

@@ -21,6 +21,17 @@ const PAGES: Record<string, (page: Page) => Promise<unknown>> = {
       await page.setViewportSize({ width: 320, height: 640 });
       expect(await row.evaluate((li) => li.scrollWidth - li.clientWidth)).toBe(0);
     }
+
+    const shift = await page.locator('#faults').evaluate((faults: HTMLElement) => {
+      const before = faults.offsetTop;
+      document.querySelector('#headline')?.append(' A longer sentence.'.repeat(5));
+      return faults.offsetTop - before;
+    });
+    expect(shift).toBe(0);
+
+    await page.setViewportSize({ width: 1280, height: 720 });
+    const listing = page.locator('pre');
+    await expect.poll(() => listing.evaluate((pre) => pre.scrollWidth - pre.clientWidth)).toBe(0);
   },
   'election.html': (page) => expect(page.locator('#headline')).toContainText('is the leader'),
   'picture.html?peers=1&picture=small&tile=128&iterations=20': async (page) => {

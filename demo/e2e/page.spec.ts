@@ -35,6 +35,31 @@ test('with one tab, “Crash the leader” interrupts a picture, even a finished
   await expect.poll(countColors).toBe(3);
 });
 
+test('“Crash the leader” works as soon as it looks ready, and keeps the focus', async ({
+  page,
+  demo,
+  room,
+}) => {
+  await page.addInitScript(() => {
+    const observer = new MutationObserver(() => {
+      const button = document.querySelector<HTMLElement>('#crash-leader[aria-disabled=false]');
+      if (!button) return;
+      observer.disconnect();
+      button.focus();
+      button.click();
+    });
+    observer.observe(document, { attributeFilter: ['aria-disabled'], subtree: true });
+  });
+  await page.goto(
+    `http://localhost:${demo.port}/picture.html?picture=small&iterations=4000#${room}`,
+  );
+
+  await expect(page.locator('#epoch')).toHaveText(/^[2-9]/);
+  await expect(page.locator('#crash-leader')).toBeEnabled();
+  await expect(page.locator('#crash-leader')).toBeFocused();
+  await expect(page.locator('#no-webrtc')).toBeEmpty();
+});
+
 test('“Crash the leader” reaches a leader in another browser, which joins again', async ({
   tabs,
 }) => {
@@ -97,13 +122,20 @@ test('B6: tabs elect a leader on a LAN address, which is an insecure context', a
   for (const tab of both) await tab.hasCompleted();
 });
 
-test('the page reports that WebRTC has no network route', async ({ tabs }) => {
+test('each page that needs WebRTC reports that it is blocked', async ({ tabs }) => {
   const policy = '--webrtc-ip-handling-policy=disable_non_proxied_udp';
   const browser = await chromium.launch(chromiumOptions(policy));
   const context = await browser.newContext();
   const tab = await tabs.open({ context });
-  await expect(tab.page.locator('#problem')).toContainText('no network address for WebRTC');
   await expect.poll(() => tab.isLeader()).toBe(true);
+
+  const pages = [tab.page];
+  for (const name of ['election', 'board', 'poker']) {
+    const page = await context.newPage();
+    await page.goto(new URL(`${name}.html`, tab.page.url()).href);
+    pages.push(page);
+  }
+  for (const page of pages) await expect(page.locator('#no-webrtc')).toContainText('is blocked');
   await browser.close();
 });
 
@@ -112,7 +144,11 @@ test('the page reports missing WebRTC support and offers a retry', async ({ page
   await page.goto(`http://localhost:${demo.port}/picture.html#nobody`);
   await expect(page.getByRole('status')).toHaveText('This tab could not join.');
   await expect(page.locator('#hint')).toContainText('WebRTC is turned off or missing');
-  await expect(page.getByRole('button', { name: 'Join again' })).toBeVisible();
+  await expect(page.getByRole('button', { name: 'New picture' })).toBeDisabled();
+  await Promise.all([
+    page.waitForEvent('load'),
+    page.getByRole('button', { name: 'Try again' }).click(),
+  ]);
 });
 
 test('a tab reports a signaling outage, leads alone, and merges with the others later', async ({

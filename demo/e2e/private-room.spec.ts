@@ -100,6 +100,15 @@ async function expectRefusal(page: Page, url: string, why: string): Promise<void
   await expect(page.locator('#hint, #detail')).toContainText(why);
   await expectAccessible(page);
   expect(sockets).toEqual([]);
+
+  // Neither the page's own offer nor the navigation leads back to the error.
+  const { pathname } = new URL(url);
+  await expect(page.getByRole('link', { name: 'Open the public room' })).toHaveAttribute(
+    'href',
+    pathname,
+  );
+  await page.locator('nav [aria-current]').click();
+  await expect(page).toHaveURL(url.replace(/#.*/, ''));
 }
 
 test('a malformed private link shows an error and joins no room', async ({ page, demo }) => {

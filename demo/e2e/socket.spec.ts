@@ -9,6 +9,8 @@ const BUTTONS = ['Close leader', 'Crash leader', 'Hang leader', 'Restart server'
 declare global {
   /** Each worker's snapshots and the order IDs after each, recorded without the page's help. */
   var rendered: { cursor: number; ids: number[] }[][];
+  /** The counts of sockets, other than one, beside which the page has spoken of the only one. */
+  var falseClaims: string[];
 }
 
 // Each test has its own server, so that every socket on it is the test's.
@@ -66,6 +68,7 @@ test('every member gets every order through all four buttons', async ({
   await expect(page.locator('#headline')).toContainText(`${leader} was back in`);
   expect(await expectHealthy(demo, page)).toBe(leader);
   expect(await snapshotCounts(page)).toEqual([1, 1, 2, 2, 2]);
+  await expect(page.locator('.covered')).toHaveText(Array(3).fill(/^\d+ covered by a snapshot$/));
 });
 
 test('a member whose snapshot fails and then arrives late misses no order', async ({
@@ -119,28 +122,24 @@ test('a second tab shares the socket, and takes it when the first closes', async
   await expect(second.locator('#others')).toBeHidden();
 });
 
-test('a second tab has its own names, and states the real wait for each hang in a row', async ({
+test('a tab that opens during a hang has its own names, and explains the extra socket', async ({
   page,
   context,
   server: { demo },
 }) => {
-  const hang = async (tab: Page, seconds: number) => {
-    await tab.getByRole('button', { name: 'Hang leader' }).click();
-    await expect(tab.locator('#detail')).toContainText(`The others wait ${seconds} s`);
-    await expect(tab.locator('#headline')).toContainText('took over');
-    const took = /in ([\d.]+) s/.exec(String(await tab.locator('#headline').textContent()));
-    expect(Number(took?.[1])).toBeGreaterThan(seconds - 1);
-  };
   await page.goto(`http://localhost:${demo.port}/`);
   await expectHealthy(demo, page);
-  await hang(page, 3);
+  await page.getByRole('button', { name: 'Hang leader' }).click();
+  await expect(page.locator('#detail')).toContainText('The others wait');
 
   const second = await context.newPage();
+  await second.addInitScript(recordFalseClaims);
   await second.goto(page.url());
   await expect(page.locator('#other-members li')).toHaveText([/Kai/, /Liv/, /Max/]);
-  await hang(second, 6);
-  await hang(second, 12);
-  await expect(second.getByRole('button', { name: 'Crash leader' })).toBeEnabled();
+  await expect(page.locator('#headline')).toContainText('took over');
+  await expect(page.locator('[data-role=hung]')).toHaveCount(0);
+  await expect(second.locator('#headline')).toContainText('leads, and holds the only socket');
+  expect(await second.evaluate(() => falseClaims)).toEqual([]);
 
   // Another browser restarts the server, which expires the cursors.
   await fetch(`http://localhost:${demo.port}/feed/restart`, { method: 'POST' });
@@ -251,6 +250,16 @@ function socketOwners(demo: DemoServer): string[] {
 
 function overflow(page: Page): Promise<number> {
   return page.evaluate(() => document.documentElement.scrollHeight - innerHeight);
+}
+
+function recordFalseClaims(): void {
+  globalThis.falseClaims = [];
+  const textOf = (id: string) => document.getElementById(id)?.textContent ?? '';
+
+  new MutationObserver(() => {
+    const count = textOf('socket-count');
+    if (textOf('headline').includes('only socket') && count !== '1') falseClaims.push(count);
+  }).observe(document, { childList: true, subtree: true });
 }
 
 function recordOrders(): void {

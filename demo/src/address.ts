@@ -16,6 +16,9 @@ export interface Address {
   readonly mistake: string | null;
 }
 
+/** The URL's fragment is wrong for this page, so trying again cannot help. */
+export class AddressError extends Error {}
+
 /** With the tab, they make three members, so a majority survives a crash. */
 const DEFAULT_PEERS = 2;
 /** Each peer keeps a CPU core busy. */
@@ -55,14 +58,18 @@ export function readAddress(url: URL): Address {
  */
 export function nameIn(url: URL): string {
   if (secretIn(url) !== null)
-    throw new Error('This link is for a private room, which this page does not support.');
+    throw new AddressError('This link is for a private room, which this page does not support.');
   const name = url.hash.replace(/^#/, '').replace(/[^\w.-]/g, '');
-  return name.slice(0, 64) || 'demo';
+  // A name is also a segment of a path, where `.` and `..` would lead elsewhere.
+  return /^\.{0,2}$/.test(name) ? 'demo' : name.slice(0, 64);
 }
 
-/** Also matches truncated or mangled private links, so they are never treated as names. */
+/**
+ * Also matches truncated or mangled private links, so that a secret is never treated as a name.
+ * `#room 1` is a name, because it has neither an equals sign nor anything as long as a secret.
+ */
 function secretIn({ hash }: URL): string | null {
-  return /[#&]room(?![\w.-])=?([^&]*)/i.exec(hash)?.[1] ?? null;
+  return /[#&]room(?=$|[&=]|%3D|[^\w.-].*[\w-]{20})=?([^&]*)/i.exec(hash)?.[1] ?? null;
 }
 
 /** Returns a WebSocket URL on the page's host. */

@@ -2,11 +2,9 @@ import type { DoyenNode } from '@doyen/core';
 import { site } from '#site';
 import { readAddress } from './address.ts';
 import { type Progress, progressOf } from './computation/progress.ts';
-import { networkProblem } from './network-probe.ts';
 import { Page } from './page.ts';
 import { Tab } from './tab.ts';
 import { ignoreDoubleClicks } from './view/double-click.ts';
-import { explain } from './view/explain.ts';
 import { offerPrivateRoom, showRoomLink } from './view/private-room.ts';
 
 declare global {
@@ -39,11 +37,10 @@ async function join(): Promise<void> {
     page.show(tab);
     if (address.secret !== null) void site.linkForOthers?.().then(showRoomLink);
   } catch (error) {
-    page.showFailure(explain(error));
+    page.showFailure(error);
   }
   isJoining = false;
 }
 
 addEventListener('hashchange', () => location.reload());
 void join();
-void networkProblem().then((problem) => page.showProblem(problem));

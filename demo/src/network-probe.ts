@@ -1,31 +1,37 @@
-import { NO_WEBRTC } from './view/explain.ts';
+// Runs on each page that needs WebRTC, and tells the visitor if it cannot work.
+import { byId, setText } from './view/element.ts';
 
 /** ICE gathering takes well under a second on a working network. */
 const PROBE_MS = 4_000;
 
-/**
- * Returns the reason WebRTC cannot work, or `null` if it probably can. Browsers gather candidates
- * only on the default route's interface, and fail silently if there is none.
- */
-export async function networkProblem(): Promise<string | null> {
-  if (typeof RTCPeerConnection === 'undefined') return NO_WEBRTC;
-  const connection = new RTCPeerConnection();
+const BLOCKED =
+  'WebRTC is blocked here, or there is no network, so this page cannot reach other tabs or devices. Try another network or browser. The Socket, Editor and Database pages work without it.';
+
+/** Browsers gather candidates only on the default route, and fail silently if there is none. */
+async function probe(): Promise<void> {
+  const timer = setTimeout(() => show(BLOCKED), PROBE_MS);
+
   try {
+    const connection = new RTCPeerConnection();
     connection.createDataChannel('probe');
-    const found = new Promise<boolean>((resolve) => {
-      connection.addEventListener('icecandidate', ({ candidate }) => {
-        // A `null` candidate means that gathering is complete.
-        if (candidate === null || candidate.candidate) resolve(candidate !== null);
-      });
-      setTimeout(() => resolve(false), PROBE_MS);
+    // On a slow device, a candidate can come after the notice, and takes it back.
+    connection.addEventListener('icecandidate', ({ candidate }) => {
+      if (!candidate?.candidate) return;
+      clearTimeout(timer);
+      show('');
+      connection.close();
     });
+    addEventListener('online', () => connection.close(), { once: true });
     await connection.setLocalDescription();
-    if (await found) return null;
-    return 'This browser found no network address for WebRTC, so it cannot reach others. Connect to a network, or turn off what blocks WebRTC.';
   } catch {
-    // A browser or an extension that blocks WebRTC may throw from any of its methods.
-    return NO_WEBRTC;
-  } finally {
-    connection.close();
+    // A browser or an extension that blocks WebRTC may remove it, or throw from any method.
+    show(BLOCKED);
   }
 }
+
+function show(notice: string): void {
+  setText(byId('no-webrtc'), notice);
+}
+
+addEventListener('online', probe);
+void probe();

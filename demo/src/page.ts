@@ -15,6 +15,7 @@ import { showMembers } from './view/member-list.ts';
 import { RosterPicture } from './view/roster-picture.ts';
 import { tabIcon } from './view/tab-icon.ts';
 import { headlineOf, hintOf, type Situation } from './view/verdict.ts';
+import { showWayOut } from './view/way-out.ts';
 
 export interface PageActions {
   joinAgain(): void;
@@ -34,7 +35,6 @@ export class Page {
   #victim: string | null = null;
   #unmountDevtools: (() => void) | undefined;
   #tab: Tab | null = null;
-  #problem: string | null = null;
   readonly #drawing = new Drawing(() => keepFocus(() => this.#draw()));
 
   constructor(actions: PageActions) {
@@ -67,18 +67,13 @@ export class Page {
     this.#drawing.now();
   }
 
-  /** Shows a network problem. Pass `null` to clear the message. */
-  showProblem(problem: string | null): void {
-    this.#problem = problem;
-    this.#drawing.now();
-  }
-
   /** Shows why this tab could not join. */
-  showFailure(why: string): void {
+  showFailure(error: unknown): void {
+    // The next drawing of a former tab would replace the message.
+    this.#tab = null;
     setText(byId('verdict'), 'This tab could not join.');
-    setText(byId('hint'), why);
-    setAttributes(byId('crash-leader'), { hidden: true });
-    setAttributes(byId('join-again'), { hidden: false });
+    showWayOut(byId('hint'), error);
+    for (const id of ['crash-leader', 'join-again']) setAttributes(byId(id), { hidden: true });
   }
 
   #refresh(): void {
@@ -97,10 +92,7 @@ export class Page {
     const isOnlyTab = cluster.members.every(
       ({ id, isSelf }) => isSelf || peers.some((peer) => peer.id === id),
     );
-    setText(
-      byId('problem'),
-      this.#problem ?? (isOnlyTab ? tab.problem : null) ?? tab.address.mistake ?? '',
-    );
+    setText(byId('problem'), (isOnlyTab ? tab.problem : null) ?? tab.address.mistake ?? '');
     drawState({
       condition,
       state: node.state,
@@ -114,7 +106,7 @@ export class Page {
     showMembers(byId('members'), cluster, tab, peers);
     // A tab that joins again has no picture yet, and drawing that would look like lost work.
     if (tab.computation.job.isReady) this.#drawPicture(tab, progress);
-    drawControls(tab, this.#peers);
+    drawControls(tab, this.#peers, this.#canCrashLeader);
   }
 
   #drawPicture(tab: Tab, progress: Progress): void {
@@ -125,14 +117,21 @@ export class Page {
     drawLegend(progress.tiles, tint, colorsOf(tab));
   }
 
+  get #canCrashLeader(): boolean {
+    const leader = this.#tab?.node.leadership.current?.id;
+    if (!leader || leader === this.#victim || this.#isCrashPending) return false;
+    return this.#tab?.canCrashLeader === true;
+  }
+
   async #crashLeader(): Promise<void> {
-    if (this.#isCrashPending) return;
+    if (!this.#canCrashLeader) return;
     this.#isCrashPending = true;
     this.#drawing.soon();
     try {
       await this.#tab?.crashLeader();
     } finally {
       this.#isCrashPending = false;
+      this.#drawing.soon();
     }
   }
 
@@ -231,12 +230,12 @@ function drawLegend(tiles: readonly TileRecord[], tint: Tint, colors: ColorOwner
   });
 }
 
-function drawControls({ condition, node }: Tab, peers: Peers): void {
+function drawControls({ condition }: Tab, peers: Peers, canCrashLeader: boolean): void {
   const isIdle = condition !== 'running';
   const hasEnded = isIdle && condition !== 'frozen';
-  // A lone member would take the picture with it.
+  // Unlike `disabled`, this keeps the keyboard focus during a failover.
   setAttributes(byId('crash-leader'), {
-    disabled: isIdle || node.members.length < 2,
+    'aria-disabled': String(!canCrashLeader),
     hidden: hasEnded,
   });
   setAttributes(byId('add-peer'), { disabled: isIdle || peers.isFull });

@@ -2,8 +2,8 @@ import { site } from '#site';
 import { mount } from '../../examples/poker/main.tsx';
 import { nameIn, socketUrl } from './address.ts';
 import { byId, html } from './view/element.ts';
-import { explain } from './view/explain.ts';
 import { invitationLink, inviteAsNewPlayer } from './view/masthead.ts';
+import { showWayOut } from './view/way-out.ts';
 
 await site.start();
 
@@ -22,12 +22,7 @@ try {
 }
 
 function showFailure(error: unknown): void {
-  const retry = html(
-    'a',
-    { class: 'button primary', href: './poker.html' },
-    'Open the public room',
-  );
-  byId('poker').replaceChildren(
-    html('p', { class: 'card notice', role: 'alert' }, explain(error), retry),
-  );
+  const notice = html('p', { class: 'card notice', role: 'alert' });
+  showWayOut(notice, error);
+  byId('poker').replaceChildren(notice);
 }

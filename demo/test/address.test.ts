@@ -16,6 +16,15 @@ test('the sanitized URL fragment is the cluster name', () => {
   expect(read(`http://a/#${'x'.repeat(500)}`).cluster).toHaveLength(64);
 });
 
+test.each([
+  ['.', 'demo'],
+  ['..', 'demo'],
+  ['/../', 'demo'],
+  ['room 1', 'room201'],
+])('#%s is a name that can be a segment of a path', (hash, name) => {
+  expect(nameIn(new URL(`http://a/#${hash}`))).toBe(name);
+});
+
 test('a private link’s secret never becomes part of a name', () => {
   expect(read('http://a/#room=Se-cr_et')).toMatchObject({
     secret: 'Se-cr_et',
@@ -28,12 +37,17 @@ test('a private link’s secret never becomes part of a name', () => {
   expect(() => nameIn(new URL('http://a/#room=Se-cr_et'))).toThrow('is for a private room');
 });
 
-test.each(['room', 'room=', 'Room=abc', 'room%3Dabc', 'a=b&room=abc'])(
-  'a malformed private link is not treated as a public room: #%s',
-  (hash) => {
-    expect(read(`http://a/#${hash}`).secret).not.toBeNull();
-  },
-);
+test.each([
+  'room',
+  'room=',
+  'Room=abc',
+  'room%3Dabc',
+  'a=b&room=abc',
+  'room&a',
+  `room ${'s'.repeat(43)}`,
+])('a malformed private link is not treated as a public room: #%s', (hash) => {
+  expect(read(`http://a/#${hash}`).secret).not.toBeNull();
+});
 
 test.each([
   ['', 2],

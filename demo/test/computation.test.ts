@@ -136,4 +136,10 @@ test('stale, outdated and malformed results are not accepted', async () => {
   void actions.submit(valid);
   await run(1000);
   expect(other.progress().tiles).toEqual([{ id: 0, epoch, by: follower.id, computed: 2 }]);
+
+  // A new picture has its own count, which a late result for the old one does not raise.
+  void actions.restart();
+  void actions.submit({ ...valid, epoch: epoch - 1 });
+  await run(1000);
+  expect(other.progress()).toMatchObject({ revision: 3, refusedStale: 0 });
 });

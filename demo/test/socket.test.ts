@@ -25,5 +25,10 @@ test('a new snapshot replaces the orders, but does not erase earlier mistakes', 
   tally.load({ orders: [50, 49].map(orderOf), cursor: 50 });
   tally.add(orderOf(51));
 
-  expect(tally).toMatchObject({ missed: 1, repeated: 1, recent: [51, 50, 49].map(orderOf) });
+  expect(tally).toMatchObject({
+    missed: 1,
+    repeated: 1,
+    covered: 8,
+    recent: [51, 50, 49].map(orderOf),
+  });
 });

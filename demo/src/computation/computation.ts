@@ -57,6 +57,11 @@ export class Computation {
     while (share() < WELL_BEGUN && !signal.aborted) await nextChange(this.job, IDLE_MS);
   }
 
+  /** Resolves when the job changes, or after a moment without a change. */
+  nextChange(): Promise<void> {
+    return nextChange(this.job, IDLE_MS);
+  }
+
   /** Renders tiles, one at a time, until `signal` aborts. */
   async contribute(render: Render, signal: AbortSignal): Promise<void> {
     let committed: Promise<unknown> | undefined;

@@ -60,12 +60,11 @@ export function openJob(node: DoyenNode, firstPicture: Picture) {
       },
 
       submit(job: JobState, { picture, tile, epoch, pixels }: Result, call) {
-        const isStale = epoch < job.epoch;
-        if (isStale) job.refusedStale += 1;
         if (pictureKey(picture) !== pictureKey(job.picture)) return;
         checkPixels(job.picture, tile, pixels);
         job.attempts[tile] = (job.attempts[tile] ?? 0) + 1;
-        if (!isStale) job.tiles[tile] ??= { epoch, by: call.from.id, pixels };
+        if (epoch < job.epoch) job.refusedStale += 1;
+        else job.tiles[tile] ??= { epoch, by: call.from.id, pixels };
       },
 
       restart(job: JobState, _input: undefined, call) {
@@ -74,6 +73,7 @@ export function openJob(node: DoyenNode, firstPicture: Picture) {
         job.picture = { ...job.picture, revision: job.picture.revision + 1 };
         job.tiles = {};
         job.attempts = {};
+        job.refusedStale = 0;
       },
     },
   });

@@ -18,7 +18,7 @@ export interface Progress {
   readonly total: number;
   readonly done: number;
   readonly tiles: readonly TileRecord[];
-  /** The cluster-wide count of results rejected for a stale epoch. */
+  /** The count of this picture's results that were rejected for a stale epoch. */
   readonly refusedStale: number;
 }
 

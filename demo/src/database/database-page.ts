@@ -42,11 +42,6 @@ export function showTable(name: string, table: Table, killLeader: () => void): v
   for (const id of ['add', 'insert']) byId<HTMLButtonElement>(id).disabled = false;
 }
 
-export function showFailure(headline: string, error: unknown): void {
-  setText(byId('verdict'), headline);
-  setText(byId('hint'), explain(error));
-}
-
 /** Shows a call's error in the element `id`, until the next call. */
 function report(id: string, call: Promise<void>): Promise<void> {
   setText(byId(id), '');
@@ -58,7 +53,8 @@ function drawState({ status, error, isLeader }: SharedSnapshot<unknown>): void {
   document.title = `${isLeader ? '♛ ' : ''}Doyen database`;
   setAttributes(byId('icon'), { href: tabIcon('#4f8dff', isLeader) });
   if (error) {
-    showFailure('The database is unavailable.', error);
+    setText(byId('verdict'), 'The database is unavailable.');
+    setText(byId('hint'), explain(error));
     return;
   }
   const role = isLeader

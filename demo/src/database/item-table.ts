@@ -13,7 +13,7 @@ export interface ItemActions {
 export class ItemTable {
   readonly #body: HTMLElement;
   readonly #actions: ItemActions;
-  /** The fields with typing that has not been saved yet, which `show()` must not overwrite. */
+  /** The fields that are being edited, which `show()` must not overwrite. */
   readonly #drafts = new WeakMap<HTMLInputElement, 'typing' | 'saving'>();
 
   constructor(body: HTMLElement, actions: ItemActions) {
@@ -44,6 +44,7 @@ export class ItemTable {
     const amount = html('input', {
       'aria-label': 'Quantity',
       type: 'number',
+      required: true,
       min: 0,
       max: MAX_AMOUNT,
     });
@@ -55,7 +56,11 @@ export class ItemTable {
   }
 
   #watch(field: HTMLInputElement, read: () => ItemChange): void {
-    field.addEventListener('input', () => this.#drafts.set(field, 'typing'));
+    field.addEventListener('input', () => {
+      this.#drafts.set(field, 'typing');
+      // A page that reloads or closes fires no `change`.
+      if (field.validity.valid) void this.#actions.change(read());
+    });
     // Typing that is taken back fires no `change`.
     field.addEventListener(
       'blur',

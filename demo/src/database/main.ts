@@ -3,9 +3,10 @@ import { site } from '#site';
 import { nameIn } from '../address.ts';
 import { nameOf } from '../name.ts';
 import { ignoreDoubleClicks } from '../view/double-click.ts';
-import { byId } from '../view/element.ts';
+import { byId, setText } from '../view/element.ts';
 import { nameLinks } from '../view/masthead.ts';
-import { showFailure, showTable } from './database-page.ts';
+import { showWayOut } from '../view/way-out.ts';
+import { showTable } from './database-page.ts';
 import { createKillSwitch } from './kill-switch.ts';
 import { type Table, tables } from './table.ts';
 
@@ -39,5 +40,6 @@ try {
 } catch (error) {
   // On a phone, the empty table would push the explanation off the first screen.
   byId('data').hidden = true;
-  showFailure('This tab could not join.', error);
+  setText(byId('verdict'), 'This tab could not join.');
+  showWayOut(byId('hint'), error);
 }

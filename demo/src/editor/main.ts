@@ -3,8 +3,8 @@ import { nameIn } from '../address.ts';
 import { ignoreDoubleClicks } from '../view/double-click.ts';
 import { Drawing } from '../view/drawing.ts';
 import { byId, setText } from '../view/element.ts';
-import { explain } from '../view/explain.ts';
 import { nameLinks } from '../view/masthead.ts';
+import { showWayOut } from '../view/way-out.ts';
 import { Pair } from './pair.ts';
 import { drawStage } from './stage.ts';
 
@@ -21,7 +21,7 @@ try {
   start(nameIn(new URL(location.href)));
 } catch (error) {
   setText(byId('headline'), 'This tab could not join.');
-  setText(byId('detail'), explain(error));
+  showWayOut(byId('detail'), error);
 }
 
 function start(user: string): void {

@@ -140,8 +140,11 @@ export class Pair {
     if (this.editors.length < this.panes.length) return;
 
     const hadFocus = pane.element.contains(document.activeElement);
+    const { note, cursor } = pane.editor?.draft ?? {};
     pane.close();
-    if (hadFocus) this.editors[0]?.view?.focus();
+
+    // Someone who is typing goes on in the other editor, at the same place in the same note.
+    if (hadFocus && note) void this.panes.find(({ editor }) => editor)?.focusNote(note, cursor);
   }
 
   /** The page can poll the server during an outage, but an app would learn no versions then. */

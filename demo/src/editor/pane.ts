@@ -77,15 +77,25 @@ export class Pane {
     this.#listener.onChange();
   }
 
+  /** Opens a note if necessary, and moves the keyboard focus into it. */
+  async focusNote(name: string, cursor?: number): Promise<void> {
+    const { editor } = this;
+    const note = editor?.note?.name === name ? editor.note : editor?.openNote(name);
+    // A hidden element cannot take the focus, and the next drawing may come too late.
+    this.element.dataset['view'] = 'note';
+    await note?.whenShown;
+
+    const view = note?.view;
+    if (view && cursor !== undefined) {
+      const anchor = Math.min(cursor, view.state.doc.length);
+      view.dispatch({ selection: { anchor }, scrollIntoView: true });
+    }
+    view?.focus();
+  }
+
   #buttonFor(name: string): HTMLButtonElement {
     const button = html('button', { class: 'button', type: 'button' }, `${name} `, html('small'));
-    button.addEventListener('click', async () => {
-      const note = this.editor?.openNote(name);
-      // A hidden element cannot take the focus, and the next drawing may come too late.
-      this.element.dataset['view'] = 'note';
-      await note?.whenShown;
-      note?.view?.focus();
-    });
+    button.addEventListener('click', () => this.focusNote(name));
     return button;
   }
 

@@ -1,5 +1,4 @@
 import { ServerMonitor } from '../server-monitor.ts';
-import { hangTimeoutOf, patienceAfter } from './hang-timeout.ts';
 import { type Fault, Member, type MemberState } from './member.ts';
 import { namesOf } from './names.ts';
 
@@ -9,8 +8,6 @@ export interface Incident {
   /** Who was leading. */
   readonly victim: MemberState;
   readonly startedAt: number;
-  /** How long the others wait for the victim if it hangs. */
-  readonly hangTimeoutMs: number;
   /** Set once a leader has an open socket again. */
   outcome?: { readonly leader: MemberState; readonly ms: number };
 }
@@ -20,8 +17,6 @@ type Notice =
   | { readonly type: 'members'; readonly page: string; readonly members: MemberState[] }
   | { readonly type: 'incident'; readonly incident: Incident };
 
-/** How long a hang outlasts the timeout, so that the visitor can see both sockets. */
-const LINGER_MS = 4_500;
 /** A page reports at least once a second, unless it has crashed or the browser has suspended it. */
 const SILENCE_MS = 4_000;
 
@@ -36,8 +31,6 @@ export class Cluster {
   readonly #otherPages = new Map<string, { members: MemberState[]; heardAt: number }>();
   readonly #onChange: () => void;
   #leaderSince: number | undefined;
-  /** The latest hang, until there is a leader again. */
-  #hang: Incident | undefined;
 
   constructor(names: readonly string[], onChange: () => void) {
     this.#onChange = onChange;
@@ -85,7 +78,7 @@ export class Cluster {
   inject(cause: Incident['cause']): void {
     const victim = this.leader;
     if (!victim || !this.isSettled) return;
-    const incident = { cause, victim, hangTimeoutMs: hangTimeoutOf(victim), startedAt: Date.now() };
+    const incident = { cause, victim, startedAt: Date.now() };
     this.#channel.postMessage({ type: 'incident', incident } satisfies Notice);
     if (cause === 'restart') void this.server.restart();
     this.#onNotice({ type: 'incident', incident });
@@ -104,9 +97,9 @@ export class Cluster {
       this.#otherPages.set(notice.page, { members: notice.members, heardAt: Date.now() });
     else {
       this.incident = notice.incident;
-      const { cause, victim, hangTimeoutMs } = notice.incident;
+      const { cause, victim } = notice.incident;
       const member = this.members.find(({ state }) => state.id === victim.id);
-      if (cause !== 'restart') member?.inject(cause, hangTimeoutMs + LINGER_MS);
+      if (cause !== 'restart') member?.inject(cause);
     }
     this.#review();
   }
@@ -116,7 +109,6 @@ export class Cluster {
       if (Date.now() - heardAt > SILENCE_MS) this.#otherPages.delete(page);
     const { incident, leader } = this;
     if (incident && !incident.outcome) this.#noteCause(incident);
-    if (leader) this.#notePatience(leader);
     if (incident && !incident.outcome && leader?.isReady) this.#conclude(incident, leader);
 
     // It would be old news by the time that the server is back, whoever has restarted it.
@@ -133,16 +125,6 @@ export class Cluster {
   #noteCause(incident: Incident): void {
     const status = this.#everyone.find(({ id }) => id === incident.victim.id)?.status;
     if (status && status !== 'running' && status !== 'starting') incident.cause = status;
-    if (status === 'hung' && !this.leader) this.#hang = incident;
-  }
-
-  /** The successor's state has its timeout, so that a tab that opens later knows it too. */
-  #notePatience(leader: MemberState): void {
-    const hang = this.#hang;
-    this.#hang = undefined;
-    if (!hang || leader.id === hang.victim.id) return;
-    const member = this.members.find(({ state }) => state.id === leader.id);
-    member?.setPatience(patienceAfter(hang.hangTimeoutMs));
   }
 
   #conclude(incident: Incident, leader: MemberState): void {

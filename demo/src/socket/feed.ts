@@ -20,8 +20,10 @@ async function connect(run: FeedContext<Order>) {
   await new Promise((resolve) => (socket.onopen = resolve));
 }
 
-const compare = (a: string, b: string) => +a - +b; // if IDs grow
-export const orders = sharedFeed('orders', connect, { compare, keyed: false });
+export const orders = sharedFeed('orders', connect, {
+  compare: (a, b) => +a - +b, // the cursors are growing numbers
+  keyed: false,
+});
 // Every tab gets a snapshot, then each later order exactly once.
 orders.listen(showOrder, {
   async onGap({ signal }) {

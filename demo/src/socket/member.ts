@@ -1,5 +1,4 @@
 import type { Order, Snapshot } from './api.ts';
-import type { Patience } from './hang-timeout.ts';
 import { Tally } from './tally.ts';
 
 export type Fault = 'closed' | 'crashed' | 'hung';
@@ -24,11 +23,12 @@ export interface MemberState {
   readonly isReady: boolean;
   /** When any of the above last changed, from `Date.now()`. */
   readonly since: number;
-  readonly patience?: Patience | undefined;
 }
 
 /** Long enough for the visitor to see that the member was gone. */
 const RESTART_MS = 2_500;
+/** Long enough to see a successor's socket beside the old one. That takes longer without locks. */
+const HANG_MS = navigator.locks ? 10_000 : 13_000;
 
 /** Runs a member in a worker, and restarts it after it has closed or crashed. */
 export class Member {
@@ -45,20 +45,15 @@ export class Member {
     this.#start();
   }
 
-  inject(fault: Fault, hangMs = 0): void {
+  inject(fault: Fault): void {
     if (this.state.status !== 'running') return;
-    if (fault === 'hung') this.#send({ type: 'hang', ms: hangMs });
+    if (fault === 'hung') this.#send({ type: 'hang', ms: HANG_MS });
     else {
       if (fault === 'closed') this.#send({ type: 'close' });
       else this.#worker?.terminate();
       this.#restartLater();
     }
     this.#update({ status: fault, isLeader: false, isReady: false });
-  }
-
-  setPatience(patience: Patience): void {
-    this.state = { ...this.state, patience };
-    this.#onChange();
   }
 
   stop(): void {
@@ -102,8 +97,7 @@ export class Member {
   }
 
   #update(change: Partial<MemberState>): void {
-    const patience = change.isLeader === false ? undefined : this.state.patience;
-    this.state = { ...this.state, ...change, patience, since: Date.now() };
+    this.state = { ...this.state, ...change, since: Date.now() };
     this.#onChange();
   }
 

@@ -54,6 +54,7 @@ function drawMember({ state, tally }: Member): void {
     setText(part(count), String(tally[count]));
     part(count).classList.toggle('wrong', count !== 'received' && tally[count] > 0);
   }
+  setText(part('covered'), tally.covered > 0 ? `${tally.covered} covered by a snapshot` : '');
   drawOrders(part('orders ol'), tally.recent);
 }
 

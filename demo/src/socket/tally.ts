@@ -9,12 +9,15 @@ export class Tally {
   missed = 0;
   /** Orders that came again, or after a later one. */
   repeated = 0;
+  /** Orders that the server could not replay, so that a new snapshot took their place. */
+  covered = 0;
   /** Newest first. */
   recent: readonly Order[] = [];
   #highestId = 0;
 
   /** Replaces the orders, and keeps the counts. */
   load({ orders, cursor }: Snapshot): void {
+    if (this.#highestId > 0) this.covered += Math.max(0, cursor - this.#highestId);
     this.recent = orders;
     this.#highestId = cursor;
   }

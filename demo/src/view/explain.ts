@@ -10,14 +10,15 @@ const BY_CODE: Readonly<Record<string, string>> = {
     'This browser lacks a feature that this page needs. Try a current Chrome, Firefox or Safari.',
   'signaling-unreachable': NO_SERVER,
   'worker-failed': NO_SERVER,
-  'peer-unreachable': 'Another tab was found, but this network does not let the two connect.',
+  'peer-unreachable':
+    'Another tab was found, but it does not respond, or this network blocks WebRTC.',
   'room-full': 'This room is full. Try again when someone has left.',
   'storage-locked': 'Another tab is holding the database. Close it, and try again.',
   timeout: NO_ANSWER,
   hung: NO_ANSWER,
 };
 
-export const NO_WEBRTC =
+const NO_WEBRTC =
   'WebRTC is turned off or missing in this browser, so it cannot reach others. Turn it on, or try another browser.';
 
 /** Describes an error or fault to a visitor. Doyen's own messages are written for programmers. */

@@ -3,9 +3,12 @@
 // page.
 
 function updateLinks(): void {
+  // A page that could not start hides this link. Its address would only lead back to the error.
+  const hasFailed = document.getElementById('another-tab')?.hidden;
+  const suffix = hasFailed ? '' : location.search + location.hash;
+
   for (const link of document.querySelectorAll<HTMLAnchorElement>('.masthead .pages a')) {
-    if (link.hasAttribute('aria-current'))
-      link.href = link.pathname + location.search + location.hash;
+    if (link.hasAttribute('aria-current')) link.href = link.pathname + suffix;
     link.href = lastAddressOf(link);
   }
 }

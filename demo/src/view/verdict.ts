@@ -10,7 +10,7 @@ export interface Situation {
   readonly state: string;
   readonly cluster: ClusterView;
   readonly progress: Progress;
-  /** Whether "Crash the leader" is waiting for a new picture to get under way. */
+  /** Whether "Crash the leader" is waiting for the picture to get under way. */
   readonly isCrashPending: boolean;
   /** Whether the leader has been crashed, and the members have yet to notice. */
   readonly hasLeaderCrashed: boolean;
@@ -48,8 +48,7 @@ export function hintOf(situation: Situation): string {
   if (condition === 'frozen')
     return 'If it was the leader, the others elect a new one. Thaw it to resume as a follower.';
   if (condition === 'failed') return 'Click “Join again” to retry.';
-  if (situation.isCrashPending)
-    return 'Starting a new picture. The leader crashes partway through.';
+  if (situation.isCrashPending) return 'The leader crashes as soon as a picture is under way.';
   if (situation.hasLeaderCrashed) return 'The others notice its silence within seconds.';
   if (!cluster.leader) return 'The leader hands out the tiles, so the work waits for one.';
   if (cluster.members.length === 1) {
@@ -59,6 +58,9 @@ export function hintOf(situation: Situation): string {
   }
   const kept = progress.tiles.filter(({ epoch }) => epoch < cluster.epoch).length;
   if (kept > 0 && kept < progress.total) {
+    if (kept === progress.done) {
+      return 'The new leader is collecting the finished tiles. It waits a few seconds for any member that has gone silent.';
+    }
     const tiles = kept === 1 ? '1 finished tile' : `${kept} finished tiles`;
     return `Epoch ${cluster.epoch} kept ${tiles} and continued from there.`;
   }
