@@ -79,8 +79,25 @@ function merge(before: Uint8Array, { stateVector, update }: Body): Outcome | und
   const after = Y.encodeStateAsUpdate(doc);
   if (isChanged && after.length > Math.max(before.length, MAX_STORED_BYTES)) return undefined;
   // Yjs accepts some malformed updates, and then fails to load its own encoding of the result.
-  if (!equalFlat(before, after)) load(after);
+  if (!equalFlat(before, after) && !isTyping(update, doc)) load(after);
   return { after, isChanged, reply: replyOf(doc, stateVector) };
+}
+
+/**
+ * Whether an update only inserts text and deletes, and has left no struct empty. Yjs has found
+ * everything that such an update refers to, so the result needs no second load, which would take
+ * nearly half of a save's time (Y61).
+ */
+function isTyping(update: Uint8Array, { store }: Y.Doc): boolean {
+  const isText = (struct: Y.AbstractStruct) =>
+    struct instanceof Y.Item &&
+    struct.content instanceof Y.ContentString &&
+    Number.isSafeInteger(struct.id.client);
+
+  return (
+    Y.decodeUpdate(update).structs.every(isText) &&
+    [...store.clients.values()].every((structs) => structs.every(({ length }) => length > 0))
+  );
 }
 
 function read(stored: Uint8Array, stateVector: Uint8Array): Outcome {

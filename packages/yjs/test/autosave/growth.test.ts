@@ -38,6 +38,20 @@ describe('mergeSave()', () => {
     );
   });
 
+  test('Y61: a save of typed and deleted text loads the document once', () => {
+    const doc = new Y.Doc();
+    Y.applyUpdate(doc, stored);
+    const stateVector = Y.encodeStateVector(doc);
+    doc.getText('text').insert(3, 'a');
+    doc.getText('text').delete(0, 1);
+    const update = Y.encodeStateAsUpdate(doc, stateVector);
+
+    vi.clearAllMocks();
+    expect(mergeSave(stored, encodeBody(REQUEST, { stateVector, update }))?.isChanged).toBe(true);
+    const applied = vi.mocked(Y.applyUpdate).mock.calls.map(([, bytes]) => bytes.length);
+    expect(applied).toEqual([stored.length, update.length]);
+  });
+
   test('Y61: a save encodes the whole document once', () => {
     const doc = documentWith('a');
     const request = { stateVector: Y.encodeStateVectorFromUpdate(stored) };

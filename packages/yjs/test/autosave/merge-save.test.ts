@@ -87,6 +87,11 @@ test('Y60: a damaged body never throws, or returns a document that cannot be loa
   await fc.assert(fc.property(damage, isLoadable), { numRuns: 1000 });
 });
 
+test('Y60: typing does not turn a malformed document into one that cannot be loaded', () => {
+  const hasEmptyStruct = Uint8Array.of(1, 1, 5, 0, 0, 0, 0);
+  expect(mergeSave(hasEmptyStruct, encodeBody(REQUEST, requestOf(documentWith('a'))))).toBeNull();
+});
+
 test('Y60: a wrong argument or a damaged document throws, instead of blaming the request', () => {
   const body = encodeBody(REQUEST, requestOf(new Y.Doc()));
   expect(() => mergeSave(undefined as never, body)).toThrow(/stored must be a Uint8Array/);
