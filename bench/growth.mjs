@@ -3,7 +3,16 @@
 // with an unusual shape of data. A ratio that rises with the size is a cost that outgrows the work.
 
 /** The modules in growth/, which export `run(options)`. `hooks` adds a DOM, so it comes last. */
-const MODULES = ['rooms', 'documents', 'sockets', 'devices', 'storage', 'tabs', 'hooks'];
+const MODULES = [
+  'rooms',
+  'previews',
+  'documents',
+  'sockets',
+  'devices',
+  'storage',
+  'tabs',
+  'hooks',
+];
 
 /** @param {import('./growth/ratios.mjs').Options} options */
 export async function run(options) {
