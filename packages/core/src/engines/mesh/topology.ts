@@ -34,6 +34,7 @@ export function topologyOf(
     heardAt: (instance) => machine.heardAt(instance, platform.now()),
     onlineAt: () => machine.onlineAt,
     isUnanswered: (instance) => machine.isUnanswered(instance),
+    serverRoundTripMs: (instance) => machine.serverRoundTripMs(instance, platform.now()),
     isTrusted: (instance) => machine.isTrusted(instance),
     isUnsteady: () => machine.election.isUnsteady,
     isDiscovering: () => !machine.isDiscovered,

@@ -56,6 +56,8 @@ export interface Environment {
   trusts(instance: string): boolean;
   /** Whether a member is the room's server. */
   isServer(instance: string): boolean;
+  /** The round trip to a member if one of the two is the room's server, and otherwise 0. */
+  serverRoundTripMs(instance: string): number;
   /** Whether a member is known to have left or crashed. */
   hasDeparted(instance: string): boolean;
   /**

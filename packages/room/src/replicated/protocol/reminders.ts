@@ -46,7 +46,7 @@ export class Reminders {
 
   follow(coordinator: string, { promised }: AcceptorState): void {
     // An idle coordinator would never find out that this member has promised another one (R1).
-    if (ownerOf(promised) !== coordinator && this.#nackRetry.attempt()) {
+    if (ownerOf(promised) !== coordinator && this.#nackRetry.attemptWith(coordinator)) {
       this.#env.send(coordinator, { type: 'nack', ballot: promised });
     }
   }

@@ -4,6 +4,7 @@ import type { Environment } from './environment.ts';
 export class Retry {
   readonly #env: Environment;
   #dueAt = -Infinity;
+  #startedAt = -Infinity;
   #delayMs = FIRST_DELAY_MS;
   #bytesPerMs = SLOW_LINK_BYTES_PER_MS;
 
@@ -27,6 +28,17 @@ export class Retry {
     return true;
   }
 
+  /**
+   * Like {@link attempt}, but it also waits until `peer` has had time to answer. Behind a busy
+   * server, the first copy is still in a queue, and each further one would lengthen it (R1a).
+   */
+  attemptWith(peer: string): boolean {
+    const env = this.#env;
+    if (!env.isDue(this.#dueAt)) return false;
+    const patienceMs = Math.min(ROUND_TRIPS * env.serverRoundTripMs(peer), QUIET_MS);
+    return env.isDue(this.#startedAt + patienceMs) && this.attempt();
+  }
+
   /** Starts the backoff over, counting from a transmission or an answer that has just happened. */
   restart(bytes = 0): void {
     this.#delayMs = FIRST_DELAY_MS;
@@ -41,7 +53,8 @@ export class Retry {
   }
 
   #schedule(bytes: number): void {
-    this.#dueAt = this.#env.now() + this.#delayMs + bytes / this.#bytesPerMs;
+    this.#startedAt = this.#env.now();
+    this.#dueAt = this.#startedAt + this.#delayMs + bytes / this.#bytesPerMs;
     // On a slower link than assumed, copies would otherwise pile up faster than they drain.
     this.#bytesPerMs = Math.max(this.#bytesPerMs / 3, SLOWEST_LINK_BYTES_PER_MS);
     this.#delayMs = Math.min(1.5 * this.#delayMs, LAST_DELAY_MS);
@@ -51,8 +64,10 @@ export class Retry {
 
 /** A transfer that has not been canceled is heard from more often than this. */
 export const QUIET_MS = 5000;
-const FIRST_DELAY_MS = 300;
+export const FIRST_DELAY_MS = 300;
 const LAST_DELAY_MS = 2000;
+/** Leaves a margin for a round trip that varies. */
+const ROUND_TRIPS = 2;
 /** 2 Mbit/s. Repeating a large message sooner would only congest the link further. */
 const SLOW_LINK_BYTES_PER_MS = 250;
 /** 128 kbit/s. */
