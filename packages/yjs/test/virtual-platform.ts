@@ -141,5 +141,6 @@ const RealChannel = MessageChannel;
 export function ChannelOfTab() {
   if (!currentTab()) return new RealChannel();
   const port1 = { onmessage: () => undefined, close: () => undefined };
-  return { port1, port2: { postMessage: () => setTimeout(() => port1.onmessage?.()) } };
+  const postMessage = () => globalThis.setTimeout(() => port1.onmessage?.());
+  return { port1, port2: { postMessage } };
 }
