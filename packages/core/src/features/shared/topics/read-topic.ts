@@ -66,7 +66,7 @@ export async function readTopic(
   };
 
   while (isWanted()) {
-    const outcome = new Outcome(operation);
+    const outcome = new Outcome(operation, { isEventStream: true });
     // Passing `onRestart` makes the stream restart after a failover or an outage, instead of
     // failing.
     const options = { signal, timeoutMs: Infinity, onRestart: () => undefined };
