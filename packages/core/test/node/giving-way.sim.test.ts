@@ -190,7 +190,8 @@ describe.each(RESOURCES)('%s whose newest code does not open', (setup) => {
     async (bug) => {
       const { sim, bugs, pause, version, snapshots } = await start(setup, [1, 1, 1, 2]);
       for (const id of ['n1', 'n2', 'n3']) bugs.set(id, bug);
-      const withinMs = sim.isOfTabs ? 500 : 16_000;
+      // The leader polls a silent tab every 500 ms, and the transfer takes a few round trips.
+      const withinMs = sim.isOfTabs ? 600 : 16_000;
       for (let hang = 0; hang < 2; hang += 1) {
         pause('n4', 8000);
         await sim.run(8000);

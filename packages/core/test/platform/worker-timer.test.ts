@@ -4,6 +4,7 @@ import {
   blobWorker,
   setTimerWorker,
   type TimerWorker,
+  WORKER_SCRIPT,
   WorkerTimer,
 } from '../../src/platform/worker-timer.ts';
 
@@ -91,9 +92,37 @@ describe('timers of a hidden page', () => {
     expect(workers[1]?.told).toHaveLength(2);
   });
 
+  it.each([
+    ['WORKER_SCRIPT', WORKER_SCRIPT, 1],
+    [
+      'a script that cannot cancel',
+      'onmessage = ({ data: [id, ms] }) => setTimeout(() => postMessage(id), ms);',
+      10,
+    ],
+  ])('B3, B7a: a timer that keeps being replaced fires once, with %s', (_, script, wakeCount) => {
+    const worker = new HandWorker();
+    const answer = vi.fn((id: number) => worker.answer(id));
+    const start = new Function('postMessage', `let onmessage; ${script} return onmessage;`);
+    const onmessage = start(answer);
+    worker.postMessage = (data) => onmessage({ data });
+    setTimerWorker(() => worker);
+    const replaced = new WorkerTimer();
+
+    let cancel: (() => void) | undefined;
+    for (let beat = 0; beat < 10; beat += 1) {
+      cancel?.();
+      cancel = replaced.set(() => fired.push(`timer ${beat}`), 1250);
+      vi.advanceTimersByTime(900);
+    }
+    vi.advanceTimersByTime(1000);
+
+    expect(fired).toEqual(['timer 9']);
+    expect(answer).toHaveBeenCalledTimes(wakeCount);
+  });
+
   it('B3: the worker fires them, and the plain timer does not fire again', () => {
     timers.set(() => fired.push('one'), 100.2);
-    expect(workers[0]?.told).toEqual([[0, 101]]);
+    expect(workers[0]?.told).toEqual([[0, 101, undefined]]);
     workers[0]?.answer(0);
     expect(fired).toEqual(['one']);
     vi.advanceTimersByTime(200);

@@ -12,9 +12,9 @@ export interface Page {
 const pages = new WeakMap<Browser['locks'], Page>();
 
 export function pageOf(browser: Browser): Page {
-  const page = pages.get(browser.locks) ?? {
+  const page: Page = pages.get(browser.locks) ?? {
     clock: new PageClock(),
-    heartbeat: new Heartbeat(browser),
+    heartbeat: new Heartbeat(browser, () => page.clock.onWake()),
   };
   pages.set(browser.locks, page);
   return page;

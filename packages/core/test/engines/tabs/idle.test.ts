@@ -25,25 +25,63 @@ async function open(pageCount: number, clusterCount: number, prepare?: (page: Si
 const leadersOf = ({ nodes }: { nodes: DoyenNode[] }) =>
   nodes.map(({ leadership }) => leadership.current?.id);
 
-it.each([1, 10])(
-  'B7a: an idle follower has two messages and one timer a second, with %i clusters',
-  async (clusterCount) => {
-    const { harness, first, second } = await open(4, clusterCount);
-    const spies = [first, second].map(({ page }) =>
-      (['timer', 'alarm', 'arriveMessage'] as const).map((name) => vi.spyOn(page, name)),
-    );
-    // Round trips are measured only every 30 s.
-    await harness.run(20_000);
-    const rates = spies.map((each) => each.map(({ mock }) => Math.round(mock.calls.length / 20)));
-    expect(rates).toEqual([
-      [0, 2, 0],
-      [0, 1, 2],
-    ]);
-  },
-);
+/** Counts a page's work from now on. While it is hidden, setting an alarm wakes its worker. */
+function countWork(page: SimPage) {
+  const counts = { messages: 0, timers: 0, alarmsSet: 0, alarmsFired: 0 };
+  const [alarm, timer, arrive] = [page.alarm, page.timer, page.arriveMessage];
+  const counting = (name: keyof typeof counts, callback: () => void) => () => {
+    counts[name] += 1;
+    callback();
+  };
+
+  page.arriveMessage = (callback) => arrive.call(page, counting('messages', callback));
+  page.timer = (callback, ms) => timer.call(page, counting('timers', callback), ms);
+  page.alarm = (callback, ms) => {
+    counts.alarmsSet += 1;
+    return alarm.call(page, counting('alarmsFired', callback), ms);
+  };
+  return counts;
+}
+
+it.each([1, 10])('B7a: ten idle tabs wake 22 times a second, with %i clusters', async (count) => {
+  const { harness, tabs } = await open(10, count);
+  const [leader, ...followers] = tabs.map(({ page }) => countWork(page));
+
+  // Twenty heartbeats. Round trips are measured only every 30 s.
+  await harness.run(18_000);
+
+  // The leader's first alarm was set before the counting began.
+  expect(leader).toEqual({ messages: 0, timers: 0, alarmsSet: 20, alarmsFired: 19 });
+  expect(followers).toEqual(
+    Array(9).fill({ messages: 20, timers: 0, alarmsSet: 20, alarmsFired: 0 }),
+  );
+});
+
+it('B7a: pages that lead different clusters each keep to one heartbeat and one timer', async () => {
+  const { harness, first, second } = await open(2, 2);
+  void first.nodes[1]?.leadership.transfer('tab1');
+  await harness.run(6000);
+  expect(leadersOf(first)).toEqual(['tab0', 'tab1']);
+  const counts = [first, second].map(({ page }) => countWork(page));
+
+  await harness.run(9000);
+
+  for (const { messages, timers, alarmsFired } of counts) {
+    expect(messages).toBe(10);
+    expect(timers + alarmsFired).toBeLessThanOrEqual(10);
+  }
+});
+
+it('B7a: a hidden leader without a timer worker stays sure of its term', async () => {
+  const { harness, first } = await open(1, 1, (page) => page.throttle(1000, { phaseMs: 300 }));
+  for (let elapsedMs = 0; elapsedMs < 4000; elapsedMs += 1) {
+    await harness.run(1);
+    expect(first.nodes[0]?.leadership.isSelf).toBe(true);
+  }
+});
 
 it.each([
-  ['with', 3400],
+  ['with', 3600],
   ['without', 8000],
 ])('B7: hidden tabs %s a timer worker replace a hung page in every cluster', async (mode, ms) => {
   const { harness, tabs, first, second } = await open(3, 3, (page) => {
@@ -81,7 +119,7 @@ it("B7a: a page's clock outlives the node whose timer it was using", async () =>
   await harness.run(10_000);
   expect(leadersOf(second)).toEqual(['tab0']);
   first.page.pause();
-  await harness.run(3400);
+  await harness.run(3600);
   expect(leadersOf(second)).toEqual(['tab1']);
 });
 
@@ -112,6 +150,6 @@ it.each([
     await harness.run(20_000);
     expect(twin.leadership.current?.id).toBe('tab0');
     // Without heartbeats, it would take two pings and two answers a second.
-    expect(pings.mock.calls.length).toBeLessThanOrEqual(41);
+    expect(pings.mock.calls.length).toBeLessThanOrEqual(23);
   },
 );
