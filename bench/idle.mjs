@@ -1,5 +1,6 @@
 // The CPU time of all of Chromium's processes, with ten tabs of which nine are hidden. The setups
-// alternate, and each round's bare lock is subtracted from that round's other results.
+// alternate, and each result is divided by that round's lock with a heartbeat. That is the rival
+// that also replaces a hung leader among hidden tabs, which a bare lock does not.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createSignalingServer } from '@doyen/signaling/node';
 import { spread, table } from './statistics.mjs';
@@ -8,6 +9,7 @@ import { openSite } from './tabs/site.mjs';
 
 const SETUPS = {
   lock: 'a bare Web Lock',
+  heartbeat: 'a Web Lock with a heartbeat in a worker',
   job: 'one cluster',
   resources: 'ten `shared()` resources',
   topic: 'one topic',
@@ -32,13 +34,14 @@ export async function run({ isSmoke, isSmall }) {
     await signaling.close();
     await site.close();
   }
-  const aboveLock = (percents) => percents.map((percent, turn) => percent - rows[0].percents[turn]);
+  const rival = rows.find(({ setup }) => setup === 'heartbeat').percents;
+  const ratios = (percents) => percents.map((percent, turn) => percent / rival[turn]);
   table(
-    [`${options.tabCount} idle tabs`, '% of a core', 'above a bare lock'],
+    [`${options.tabCount} idle tabs`, '% of a core', 'ratio to the lock with a heartbeat'],
     rows.map(({ setup, percents }) => [
       SETUPS[setup],
       spread(percents, 1),
-      setup === 'lock' ? '' : spread(aboveLock(percents), 1),
+      percents === rival ? '' : spread(ratios(percents), 1),
     ]),
   );
 }

@@ -5,6 +5,7 @@ import { printAims } from './tabs/aims.mjs';
 import { launchBrowser } from './tabs/browser.mjs';
 import { printBundles } from './tabs/bundles.mjs';
 import { printFailover } from './tabs/failover.mjs';
+import { printHiddenHang } from './tabs/hidden-hang.mjs';
 import { printOpening } from './tabs/opening.mjs';
 import { printSharedWorker } from './tabs/shared-worker.mjs';
 import { openSite } from './tabs/site.mjs';
@@ -19,6 +20,7 @@ export async function run({ isSmoke, isSmall }) {
   try {
     if (!isSmoke) console.log(`${await chromiumVersion()}. Medians of ${runs} (min–max).`);
     const failover = await printFailover({ site, runs, isSmoke });
+    if (!isSmoke) await printHiddenHang({ site, runs });
     if (!isSmoke) await printSharedWorker({ site });
     const opening =
       isSmoke || isSmall ? null : await printOpening({ site, runs: OPENING_RUNS, count: 12 });

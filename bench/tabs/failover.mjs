@@ -7,7 +7,7 @@ import { takeTurns } from './turns.mjs';
 
 export const tabCount = (isSmoke) => (isSmoke ? 2 : 4);
 /** A failover that takes longer is reported as "never". */
-const LIMIT_MS = 20_000;
+export const LIMIT_MS = 20_000;
 /** How long to watch for two leaders after the old one returns. */
 const AFTERMATH_MS = 3000;
 
@@ -101,10 +101,8 @@ export async function replaceLeader({ browser, site, scenario, contender, isSmok
   const from = cluster.clock();
   if (isEnd) cluster.log.loses(leader, from);
   const acted = act();
-  const successionAt = () => cluster.log.successionAfter(from, leader);
-  while (successionAt() === null && cluster.clock() - from < LIMIT_MS) await setTimeout(5);
+  const tookMs = await timeSuccession(cluster, leader, from);
   await acted;
-  const tookMs = (successionAt() ?? Number.POSITIVE_INFINITY) - from;
   if (!undo) {
     if (await leader.isAnswering()) throw new Error(`"${scenario}" did not stop the leader.`);
     return { tookMs };
@@ -117,4 +115,11 @@ export async function replaceLeader({ browser, site, scenario, contender, isSmok
     throw new Error(`"${scenario}" should suspend the leader's page, but did not (${contender}).`);
   }
   return { tookMs, most: cluster.log.most, isRestored: cluster.isRestored(leader) };
+}
+
+/** Returns how long after `from` another tab replaced `leader`, or `Infinity` if none did. */
+export async function timeSuccession(cluster, leader, from) {
+  const successionAt = () => cluster.log.successionAfter(from, leader);
+  while (successionAt() === null && cluster.clock() - from < LIMIT_MS) await setTimeout(5);
+  return (successionAt() ?? Number.POSITIVE_INFINITY) - from;
 }

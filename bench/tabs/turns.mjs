@@ -3,11 +3,11 @@ import { CONTENDERS } from './contenders.mjs';
 
 /**
  * Calls `once` for each contender `runs` times in one browser. The order rotates, so changes in
- * system load affect all contenders equally.
+ * system load affect all contenders equally. `launchOptions` are Puppeteer's.
  */
-export async function takeTurns(runs, once, names = Object.keys(CONTENDERS)) {
+export async function takeTurns(runs, once, names = Object.keys(CONTENDERS), launchOptions = {}) {
   const results = new Map(names.map((contender) => [contender, []]));
-  const browser = await launchBrowser();
+  const browser = await launchBrowser(launchOptions);
   try {
     for (let turn = 0; turn < runs * names.length; turn += 1) {
       const run = Math.floor(turn / names.length);

@@ -1,12 +1,17 @@
 import { shared } from '@doyen/core/shared';
 import { join } from '@doyen/core/tabs';
 import { joinRoom } from '@doyen/room';
+import { lockWithHeartbeat, workerInterval } from './lock-with-heartbeat.mjs';
 
 const signaling = new URLSearchParams(location.search).get('signaling');
 
 /** Each resolves once this tab is taking part. */
 globalThis.bench = {
   lock: () => void navigator.locks.request('job', () => new Promise(() => undefined)),
+  heartbeat() {
+    const ignore = () => undefined;
+    lockWithHeartbeat('job', { led: ignore, lost: ignore }, workerInterval);
+  },
   async job() {
     const { leadership } = await join({ cluster: 'job' });
     void leadership.lead(() => undefined);
