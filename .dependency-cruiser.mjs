@@ -129,7 +129,7 @@ const rules = [
   {
     name: 'only-the-node-server-of-a-room-uses-node',
     from: { path: ROOM, pathNot: `${ROOM}node/` },
-    to: { pathNot: ['^packages/', '^cloudflare:', 'node_modules/(lib0|valibot)/'] },
+    to: { pathNot: ['^packages/', '^cloudflare:', 'node_modules/(lib0|mutative|valibot)/'] },
   },
   only('replication-base-has-only-the-core', ROOM, 'replicated/base', []),
   {
@@ -138,7 +138,7 @@ const rules = [
     to: {
       pathNot: [
         `${ROOM}replicated/(protocol/|transfer/|value/|(base|types)\\.ts$)`,
-        'node_modules/(lib0|valibot)/',
+        'node_modules/(lib0|mutative|valibot)/',
       ],
     },
   },

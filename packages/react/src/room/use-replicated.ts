@@ -1,4 +1,4 @@
-// Import only types, so that @doyen/room stays out of applications that never call `replicated()`.
+// Import only types, so that mutative stays out of applications that never call `replicated()`.
 import type { Immutable, Replicated } from '@doyen/room/replicated';
 import { useEffect, useState, useSyncExternalStore } from 'react';
 import { useSelection } from '../use-selection.ts';

@@ -51,7 +51,7 @@ describe('hashes of 0.1', () => {
   it.each(samples<[Json, Json, string]>('0.1/fingerprints'))(
     'changing %j to %j has the same fingerprint',
     (before, after, fingerprint) => {
-      expect(fingerprintOf([{ path: ['a'], before, after }])).toBe(fingerprint);
+      expect(fingerprintOf({ a: before }, { a: after }, [['a']])).toBe(fingerprint);
     },
   );
 });

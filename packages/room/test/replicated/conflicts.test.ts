@@ -156,6 +156,7 @@ test('R9: cloning or freezing a draft fails with advice, and changes nothing', a
     clone: (draft) => void Object.assign(draft, { copy: structuredClone(draft.part) }),
     freeze: (draft) => void Object.freeze(draft.part),
     freezeArray: (draft) => void Object.freeze(draft.part.a),
+    freezeAround: (draft) => void Object.assign(draft, { copy: Object.freeze({ x: draft.part }) }),
   });
   for (const action of Object.values(app('n1').actions)) {
     const call = action();

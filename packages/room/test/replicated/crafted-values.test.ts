@@ -23,7 +23,7 @@ test('R39b: no table is keyed by large numbers, whose hashes an attacker could m
   };
   try {
     diff(numbers, others);
-    fingerprintOf([{ path: [], before: numbers, after: others }]);
+    fingerprintOf(numbers, others, [[]]);
     pack(bytes, [bytes]);
   } finally {
     Map.prototype.set = set;
@@ -55,7 +55,7 @@ test('R39b: a long key is not hashed again for each value below it', () => {
   const paths = Object.keys(fields(1)).map((field) => [key, field]);
   // The hash calls `Math.imul()` once per character, so counting those calls measures the work.
   const multiply = vi.spyOn(Math, 'imul');
-  fingerprintOf([{ path: [], before: [item(1)], after: [item(2)] }]);
-  fingerprintOf(paths.map((path) => ({ path, before: 1, after: 2 })));
+  fingerprintOf([item(1)], [item(2)], [[]]);
+  fingerprintOf({ [key]: fields(1) }, { [key]: fields(2) }, paths);
   expect(multiply.mock.calls.length).toBeLessThan(10 * key.length);
 });

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Editable, edit, maxSizeOf, seal } from '../../src/replicated/value/draft.ts';
+import { runGuarded } from '../../src/replicated/value/guard.ts';
 import { type Json, sizeOf, toJson } from '../../src/replicated/value/json.ts';
 
 type Container = Record<string, unknown>;
@@ -106,7 +107,7 @@ test('R9: edits that are sealed together behave as if each were copied and valid
         expected = toJson(copy, limits);
       });
       const actualFailure = failureOf(() => {
-        actual = edit(actual, apply, limits).value;
+        actual = edit(actual, (draft) => runGuarded(draft, limits, apply), limits).value;
       });
       expect(actualFailure === null).toBe(failure === null);
       expect(maxSizeOf(actual)).toBeGreaterThanOrEqual(sizeOf(expected));

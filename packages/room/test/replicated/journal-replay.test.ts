@@ -107,12 +107,12 @@ test('R39: a large journal yields between its patches', async () => {
   const text = 'x'.repeat(SMALL_JOURNAL_LENGTH);
   const patches = range(10).map((at) => ({ 1: at }));
 
-  // Each patch adds the array to the set of drafts, which shows how far the replay has come.
-  const add = vi.spyOn(Set.prototype, 'add');
-  const patchCounts = new Set<number>();
+  // Each patch copies the array, which shows how far the replay has come.
+  const freeze = vi.spyOn(Object, 'freeze');
+  const copyCounts = new Set<number>();
   await replay(journalOf([text, 0], patches), EMPTY, (task) => {
-    patchCounts.add(add.mock.calls.filter(([array]) => Object(array)[0] === text).length);
+    copyCounts.add(freeze.mock.calls.filter(([array]) => Object(array)[0] === text).length);
     task();
   });
-  expect([...patchCounts]).toEqual(range(10));
+  expect([...copyCounts]).toEqual(range(11));
 });

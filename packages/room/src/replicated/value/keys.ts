@@ -3,9 +3,8 @@
 //
 // Only objects that an edit touches get a list. Most others never change, and a list of numeric
 // keys would add half to their memory.
-import { findMemo } from './memo.ts';
 
-/** Returns and caches the keys of an object that an edit touches. */
+/** Returns and caches the keys of an object that an edit touches. They must never change. */
 export function keysOf(object: object): readonly string[] {
   const keys = peekKeys(object);
   if (keys.length > WIDE_OBJECT_KEYS) KEYS.set(object, keys);
@@ -23,23 +22,7 @@ export function inheritKeys(copy: object, base: object): void {
   if (keys) KEYS.set(copy, keys);
 }
 
-/** Counts an object's keys without listing them, if it has been measured or patched. */
-export function countKeys(object: object): number {
-  return findMemo(object)?.keyCount ?? KEY_COUNTS.get(object) ?? peekKeys(object).length;
-}
-
-export function saveKeyCount(object: object, count: number): void {
-  if (count > WIDE_OBJECT_KEYS) KEY_COUNTS.set(object, count);
-}
-
-/** Must be called before a draft is modified in place. */
-export function forgetKeys(object: object): void {
-  KEYS.delete(object);
-  KEY_COUNTS.delete(object);
-}
-
 /** An object with more keys than this is wide. */
 export const WIDE_OBJECT_KEYS = 128;
 /** Wide objects are few, so a table is cheaper than another field in every object's memo. */
 const KEYS = new WeakMap<object, readonly string[]>();
-const KEY_COUNTS = new WeakMap<object, number>();
