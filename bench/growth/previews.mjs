@@ -1,18 +1,18 @@
 // @ts-check
 // The longest read of `preview` during a burst of calls, for several shapes of state.
-import { simulate } from '@doyen/core/testing';
+import { setTimeout } from 'node:timers/promises';
+import { join, memory } from '@doyen/core';
 import { replicated } from '@doyen/room/replicated';
 import { row, table } from '../statistics.mjs';
-import { cpuMs } from './ratios.mjs';
 import { cardOf, listOf, pointOf } from './room-board.mjs';
 
 /** @typedef {[name: string, initial: object, action: (state: any, at: number) => unknown]} Shape */
 
 /** @param {import('./ratios.mjs').Options} options */
 export async function run({ isSmoke }) {
-  const counts = isSmoke ? [10] : [1000, 4000, MAX_PENDING_CALLS];
+  const counts = isSmoke ? [10] : [400, 4000];
   console.log(
-    '\n### CPU ms for one read of `preview`: the first, and one that runs all calls again\n',
+    '\n### ms for the longest read of `preview` in a burst, and until it has every call\n',
   );
   table(['Each call', ...counts.map((count) => `${count} calls`)], []);
 
@@ -52,25 +52,34 @@ function shapesOf(size) {
  * @param {number} count
  */
 async function measure([, initial, action], count) {
-  const sim = simulate({ seed: 1 });
+  let lastShown = -1;
   const actions = {
-    /** @type {(state: object, at: number) => void} */
-    act: (state, at) => void action(state, at),
+    /** @type {(state: object, at: number, call: { isPreview: boolean }) => void} */
+    act(state, at, { isPreview }) {
+      action(state, at);
+      if (isPreview) lastShown = at;
+    },
   };
-  const guest = sim.ids.map((id) => replicated(sim.node(id), 'board', initial, { actions })).at(-1);
-  if (!guest) throw new Error('The simulation has no nodes.');
-  await sim.runUntil(() => guest.isReady);
+  // The simulator's clock stands still during a read, which therefore would never pause.
+  const cluster = crypto.randomUUID();
+  const host = await join({ cluster, transport: memory() });
+  const node = await join({ cluster, transport: memory(), candidate: false });
+  replicated(host, 'board', initial, { actions });
+  const guest = replicated(node, 'board', initial, { actions });
+  await guest.ready();
+  // Without a host, every call stays pending, and only the preview does any work.
+  await host.leave();
 
-  // The next read cannot keep the first one's run once a call has been abandoned.
-  const controller = new AbortController();
-  const calls = listOf(count, (at) =>
-    guest.actions.act(at, at ? {} : { signal: controller.signal }),
-  );
-  void Promise.allSettled(calls);
-  const firstMs = await cpuMs(() => guest.preview);
-  controller.abort();
-  const laterMs = await cpuMs(() => guest.preview);
-  return `${firstMs.toFixed(0)}; ${laterMs.toFixed(0)}`;
+  void Promise.allSettled(listOf(count, (at) => guest.actions.act(at)));
+  const startedAt = performance.now();
+  let longestMs = 0;
+  while (lastShown < count - 1 && guest.pending > 0) {
+    const readAt = performance.now();
+    void guest.preview;
+    longestMs = Math.max(longestMs, performance.now() - readAt);
+    await setTimeout();
+  }
+  const totalMs = performance.now() - startedAt;
+  await node.leave();
+  return `${longestMs.toFixed(0)}; ${lastShown < count - 1 ? 'never' : totalMs.toFixed(0)}`;
 }
-
-const MAX_PENDING_CALLS = 10_000;

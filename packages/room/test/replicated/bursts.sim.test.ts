@@ -115,3 +115,23 @@ test('R22b: a burst that an earlier page has saved is previewed at most twice pe
   expect(meter.previewRuns).toBeLessThanOrEqual(2 * BURST);
   expect([...shown]).toEqual([cards.join()]);
 });
+
+test('R22c: a read runs slow calls for 250 ms, and change events bring the rest', async () => {
+  const { sim, meter, guest, guestId, page, paste } = await openBoard('devices');
+  new Wiretap(sim).drop = ({ message }) => message.type === 'calls';
+  const { platform } = sim.node(guestId).engine;
+  const now = platform.now.bind(platform);
+  platform.now = () => now() + meter.previewRuns; // each one takes a millisecond
+  const cards = range(900).map(String);
+
+  void paste(cards);
+  const first = guest.preview;
+  expect(first).toEqual(cards.slice(0, 250));
+  expect(guest.preview).toBe(first);
+
+  const lengths = new Set<number>();
+  guest.addEventListener('change', () => lengths.add(guest.preview.length));
+  await sim.run(50);
+  expect([...lengths].filter((length) => length > 250)).toEqual([500, 750, 900]);
+  expect([page.rendered, meter.previewRuns]).toEqual([cards, 900]);
+});

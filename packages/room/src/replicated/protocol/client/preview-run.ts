@@ -18,6 +18,8 @@ export interface RunTarget {
  */
 export class PreviewRun {
   result: Snapshot;
+  /** Whether a read has run out of time, so that the other calls wait until after the next poll. */
+  isPaused = false;
   readonly #base: Snapshot;
   /** The calls that `result` includes, of which the first `#endedCount` have since committed. */
   readonly #runs: { readonly call: Call; readonly hasSucceeded: boolean }[] = [];
@@ -68,8 +70,14 @@ export class PreviewRun {
     );
   }
 
-  /** Returns whether the preview has just changed, because this run has become too old. */
+  /** Returns whether the preview has just changed, because this run can go on or is too old. */
   poll(env: Pick<Environment, 'now' | 'isDue'>): boolean {
+    const wasPaused = this.isPaused;
+    this.isPaused = false;
+    return this.#expire(env) || wasPaused;
+  }
+
+  #expire(env: Pick<Environment, 'now' | 'isDue'>): boolean {
     if (this.#hasExpired || (this.#runs.length <= MAX_RERUN_CALLS && !this.#lacksChanges)) {
       return false;
     }
