@@ -132,6 +132,7 @@ test('R22c: a read runs slow calls for 250 ms, and change events bring the rest'
   const lengths = new Set<number>();
   guest.addEventListener('change', () => lengths.add(guest.preview.length));
   await sim.run(50);
-  expect([...lengths].filter((length) => length > 250)).toEqual([500, 750, 900]);
+  // Saving the calls runs another 100 in between.
+  expect([...lengths].filter((length) => length > 250)).toEqual([500, 850, 900]);
   expect([page.rendered, meter.previewRuns]).toEqual([cards, 900]);
 });
