@@ -28,7 +28,9 @@ const OUTAGES: readonly DoyenErrorCode[] = [
 ];
 
 /** Whether a fault should reach error monitoring, as it would if Doyen had not caught it (J11). */
-export function isBug({ code, cause, isExpected }: FaultEvent): boolean {
+export function isBug(fault: FaultEvent): boolean {
+  // Published declarations would repeat a pattern in the signature, but they lack `isExpected`.
+  const { code, cause, isExpected } = fault;
   const isOutage = cause instanceof DoyenError && OUTAGES.includes(cause.code);
   return THROWS.includes(code) && !isOutage && !isExpected;
 }
