@@ -1,6 +1,7 @@
 // What a burst of calls costs a page that renders `preview`, and what that page shows meanwhile.
 import { describe, expect, test } from 'vitest';
 import { type ActionContext, replicated } from '../../src/replicated/index.ts';
+import { usedRoom } from './named-room.ts';
 import { drive, MODES, type Mode, simulateMode } from './room.ts';
 import { outcomeOf, range } from './story.ts';
 import { Wiretap } from './wiretap.ts';
@@ -135,4 +136,24 @@ test('R22c: a read runs slow calls for 250 ms, and change events bring the rest'
   // Saving the calls runs another 100 in between.
   expect([...lengths].filter((length) => length > 250)).toEqual([500, 850, 900]);
   expect([page.rendered, meter.previewRuns]).toEqual([cards, 900]);
+});
+
+test('R22c, R38c: a page that leaves while its preview is filling saves every call', async () => {
+  const { sim, open, ada, ignored } = await usedRoom();
+  const wire = new Wiretap(sim);
+  wire.drop = ({ message }) => message.type === 'calls';
+  const { platform } = ada.node.engine;
+  const now = platform.now.bind(platform);
+  platform.now = () => now() + 10 * ignored.length; // each run takes 10 ms
+  ada.subscribe(() => ada.preview);
+
+  for (const input of range(190)) void outcomeOf(ada.actions.touch(input));
+  sim.leave('ada');
+  await sim.run(3000);
+
+  wire.drop = null;
+  ignored.length = 0;
+  open('ada');
+  await sim.run(10_000);
+  expect(new Set(ignored).size).toBe(190);
 });

@@ -176,7 +176,7 @@ class Registry implements Feature {
   #close(failure: Failure | undefined): void {
     const error = failure ? new DoyenError(failure.code, failure.message) : leftError();
     for (const driver of this.#running) {
-      driver.replica.saveWaiting();
+      driver.replica.saveWaiting({ isLast: true });
       driver.close(error);
     }
   }
