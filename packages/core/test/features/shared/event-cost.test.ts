@@ -102,6 +102,24 @@ describe.each<Source>(['emit()', 'a topic'])('the events of %s', (source) => {
     },
   );
 
+  it.each([50, 6000])(
+    'H14d: a throttled leader repeats one within 5 s that followed the last after %i ms',
+    async (apartMs) => {
+      const { sim, leader, page, heard, emit } = await start(source);
+      sim.throttle(leader, 60_000, { hasTimerWorker: true });
+      emit(1);
+      await sim.run(apartMs);
+      page.print();
+      emit(2);
+      await sim.run(300);
+      page.resume(() => undefined);
+
+      await sim.run(5000);
+
+      expect(heard).toEqual([1, 2]);
+    },
+  );
+
   it('H14d: one that is lost in a short print() arrives before the next', async () => {
     const { sim, page, heard, emit } = await start(source);
     page.print();
