@@ -1,4 +1,5 @@
 // Every pair of edits is also played in examples/react-flow/test/edits.sim.test.ts.
+import type { FrameLocator, Page } from '@playwright/test';
 import { samples } from '../../test-support/formats/samples.ts';
 import { expectAccessible } from './accessibility.ts';
 import {
@@ -39,6 +40,24 @@ async function restore({ name, version, store, autoIncrement, rows }: Database):
   };
   await new Promise((resolve) => request.addEventListener('success', resolve));
   request.result.close();
+}
+
+/** Leo edits two cards while offline, and both edits are refused, because Ada renames the cards. */
+async function refuseTwo(ada: Page, home: string, edit: (leo: FrameLocator) => Promise<void>) {
+  const leo = ada.frameLocator('iframe');
+  await ada.setViewportSize({ width: 1366, height: 768 });
+  await ada.goto(home);
+  await shows(leo, 'Saved · Connected');
+
+  await click(leo, 'Go offline');
+  await edit(leo);
+  // Ada has more calls, so hers come first whether Leo's have only waited or are replayed.
+  await rename(ada, 'Launch', 'Shipped');
+  await rename(ada, 'Sketch', 'Drawn');
+  for (const title of ['Built', 'Built well']) await rename(ada, 'Buil', title);
+  await click(leo, 'Go back online');
+  await expect(notices(leo)).toHaveCount(2);
+  return leo;
 }
 
 test('offline edits merge, and no edge outlives its card', async ({ join }) => {
@@ -197,6 +216,15 @@ test('online, a change during typing or a drag is not overwritten, and no text i
   await click(ada, 'Restore the card');
   await expect.poll(() => place(card(leo, 'Half a thought'))).toBe(before);
   for (const page of [ada, leo]) await expect(page.getByRole('alert')).toBeEmpty();
+});
+
+test('a double click answers only one refusal', async ({ device, home }) => {
+  const leo = await refuseTwo(await device(), home, async (leo) => {
+    await rename(leo, 'Launch', 'First');
+    await rename(leo, 'Sketch', 'Second');
+  });
+  await leo.getByRole('button', { name: 'Dismiss' }).first().dblclick({ delay: 60 });
+  await expect(notices(leo)).toHaveText([/^Your title “Second” was undone/]);
 });
 
 test('a board that 0.4 stored opens whole, with its unsent edits', async ({ device, home }) => {

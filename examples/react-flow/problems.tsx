@@ -1,4 +1,4 @@
-import { useState } from 'react';
+import { type MouseEvent, useState } from 'react';
 import { explainRefusal } from './refusal.ts';
 import type { Board } from './use-flow.ts';
 import { keyOf, type Undone } from './use-undone.ts';
@@ -38,8 +38,10 @@ export function Problems({ board, undone }: { board: Board; undone: Undone }) {
 
 /** With `nokey`, React Flow ignores a Backspace here, which would delete the selected card. */
 function Button({ label, onClick }: { label: string; onClick: () => void }) {
+  // The second click of a double click would hit the next notice, which has moved up by then.
+  const onFirstClick = ({ detail }: MouseEvent) => detail < 2 && onClick();
   return (
-    <button type="button" className="button small nokey" onClick={onClick}>
+    <button type="button" className="button small nokey" onClick={onFirstClick}>
       {label}
     </button>
   );
