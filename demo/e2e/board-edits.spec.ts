@@ -227,6 +227,17 @@ test('a double click answers only one refusal', async ({ device, home }) => {
   await expect(notices(leo)).toHaveText([/^Your title “Second” was undone/]);
 });
 
+test('cards that come back do not join a later selection', async ({ device, home }) => {
+  const leo = await refuseTwo(await device(), home, async (leo) => {
+    await remove(leo, 'Launch');
+    await remove(leo, 'Sketch');
+    await card(leo, 'Pitch').click();
+  });
+  await remove(leo, 'Drawn');
+  await expect(card(leo, 'Drawn')).toHaveCount(0);
+  await shows(leo, '3 cards, 2 arrows · Saved');
+});
+
 test('a board that 0.4 stored opens whole, with its unsent edits', async ({ device, home }) => {
   const open = async (sample: string) => {
     const page = await device();

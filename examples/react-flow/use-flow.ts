@@ -64,6 +64,12 @@ export function useFlow(board: Board, hasViewers: boolean): ReactFlowProps {
       if (dragging) [drag[id], stillHeld[id]] = [position, after];
       else drop[id] = { ...position, after };
     }
+    // React Flow unselects only what it shows, but a deleted item can come back.
+    if (Object.values(changed).some(({ selected }) => selected)) {
+      for (const [id, { selected }] of Object.entries(local)) {
+        if (selected && !preview.cards[id] && !preview.edges[id]) changed[id] = { selected: false };
+      }
+    }
     if (!isEmpty(changed)) setLocal((all) => merge(all, changed));
     if (isEmpty(drag) && isEmpty(drop)) return;
     held.current = stillHeld;
