@@ -238,6 +238,13 @@ test('cards that come back do not join a later selection', async ({ device, home
   await shows(leo, '3 cards, 2 arrows · Saved');
 });
 
+test('a title that is being typed survives a reload', async ({ join }) => {
+  const ada = await join('Ada');
+  await type(ada, 'Sketch', 'Half a thought');
+  await ada.reload();
+  await expect(card(ada, 'Half a thought')).toHaveCount(1);
+});
+
 test('a board that 0.4 stored opens whole, with its unsent edits', async ({ device, home }) => {
   const open = async (sample: string) => {
     const page = await device();
