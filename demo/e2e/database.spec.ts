@@ -85,6 +85,25 @@ test('edits of two fields in two tabs both stay, and a bad quantity is refused',
   }
 });
 
+test('a quantity that is refused leaves no part of itself behind', async ({ databases }) => {
+  const [first, second] = [await databases.open(), await databases.open()];
+  const { keyboard } = first.page;
+  const quantity = first.page.getByLabel('Quantity', { exact: true });
+  await first.page.getByRole('button', { name: 'Add a row' }).click();
+  await quantity.fill('25');
+  await keyboard.press('Enter');
+
+  for (const keys of [
+    ['ControlOrMeta+a', ...'1000'],
+    ['End', 'Backspace', 'Backspace'],
+  ]) {
+    for (const key of keys) await keyboard.press(key);
+    await keyboard.press('Enter');
+    await expect(first.page.locator('#item-error')).toContainText('whole number from 0 to 999');
+    for (const tab of [first, second]) await expect.poll(() => tab.items()).toEqual(['', '25']);
+  }
+});
+
 test('two tabs that insert at once leave no duplicates, and a reload says that it is loading', async ({
   databases,
 }) => {

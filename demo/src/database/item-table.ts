@@ -49,17 +49,18 @@ export class ItemTable {
       max: MAX_AMOUNT,
     });
     const remove = html('button', { class: 'button small', type: 'button' }, 'Remove');
-    this.#watch(name, () => ({ id, name: name.value }));
-    this.#watch(amount, () => ({ id, amount: amount.valueAsNumber }));
+    this.#watch(name, (text) => ({ id, name: text }));
+    this.#watch(amount, (text) => ({ id, amount: Number.parseFloat(text) }));
     remove.addEventListener('click', () => this.#actions.remove(id));
     return html('tr', {}, html('td', {}, name), html('td', {}, amount), html('td', {}, remove));
   }
 
-  #watch(field: HTMLInputElement, read: () => ItemChange): void {
+  #watch(field: HTMLInputElement, read: (text: string) => ItemChange): void {
     field.addEventListener('input', () => {
       this.#drafts.set(field, 'typing');
-      // A page that reloads or closes fires no `change`.
-      if (field.validity.valid) void this.#actions.change(read());
+      // A page that reloads or closes fires no `change`. Text that is not valid brings back the
+      // value from before the edit, or typing 1000 would leave 100.
+      void this.#actions.change(read(field.validity.valid ? field.value : field.defaultValue));
     });
     // Typing that is taken back fires no `change`.
     field.addEventListener(
@@ -68,7 +69,8 @@ export class ItemTable {
     );
     field.addEventListener('change', async () => {
       this.#drafts.set(field, 'saving');
-      await this.#actions.change(read());
+      if (field.validity.valid) field.defaultValue = field.value;
+      await this.#actions.change(read(field.value));
       if (this.#drafts.get(field) === 'saving') this.#discard(field);
     });
   }
@@ -79,6 +81,8 @@ export class ItemTable {
   }
 
   #fill(field: HTMLInputElement, value: string): void {
-    if (!this.#drafts.has(field) && field.value !== value) field.value = value;
+    if (this.#drafts.has(field)) return;
+    if (field.value !== value) field.value = value;
+    if (field.defaultValue !== value) field.defaultValue = value;
   }
 }
