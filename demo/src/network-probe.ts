@@ -10,6 +10,8 @@ const BLOCKED =
 /** Browsers gather candidates only on the default route, and fail silently if there is none. */
 async function probe(): Promise<void> {
   const timer = setTimeout(() => show(BLOCKED), PROBE_MS);
+  // The next probe decides then, and this timer would overrule it.
+  addEventListener('online', () => clearTimeout(timer), { once: true });
 
   try {
     const connection = new RTCPeerConnection();
