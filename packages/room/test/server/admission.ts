@@ -193,9 +193,12 @@ export function admissionTests(start: StartSite): void {
     const site = await start(context);
     const ticket = (token: string) => JSON.stringify({ v: 1, cluster: 'list', token });
     const { socket, code } = await site.intrude([]);
-    for (const messages of [[ticket('hang')], []])
-      for (let count = 0; count < 256; count++)
-        await site.intrude(messages, { address: '192.0.2.1' });
+    // One at a time, these can outlast the first socket's time for its ticket on a busy machine.
+    for (const messages of [[ticket('hang')], []]) {
+      const intrude = () => site.intrude(messages, { address: '192.0.2.1' });
+      for (let batch = 0; batch < 16; batch++)
+        await Promise.all(Array.from({ length: 16 }, intrude));
+    }
     expect(await site.ask('requests')).toHaveLength(64);
     socket.send(ticket('anyone'));
     expect(await Promise.race([code, once(socket, 'message').then(() => 'greeted')])).toBe(
