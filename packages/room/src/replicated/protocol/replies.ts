@@ -56,7 +56,8 @@ function canWait(request: Request, { stamp }: Message<'accepted'>): boolean {
 const MAX_SHARED = MAX_UPDATES_IN_FLIGHT / 2;
 const MAX_SHARED_UPDATE_BYTES = MAX_UPDATE_BYTES_IN_FLIGHT / MAX_UPDATES_IN_FLIGHT;
 /**
- * This counts from the previous reply, whose arrival restarts the coordinator's wait before a probe.
- * Counting from the request would add to the round trip, and cause probes on a slow link.
+ * How long after the previous reply a held one is sent. Each reply restarts the coordinator's wait
+ * before a probe. Counting from the request instead would lengthen the round trip, and cause probes
+ * on a slow link.
  */
 const SPACING_MS = FIRST_DELAY_MS / 2;

@@ -7,9 +7,9 @@ import { Coordinator } from './coordinator.ts';
 export class Ballots {
   readonly #context: Omit<BallotContext, 'ballot'>;
   /**
-   * The ballot that this member is leading, if any. Its replacement always gets a new ballot number,
-   * because two coordinators with the same ballot could propose different snapshots under one stamp
-   * (R1).
+   * The ballot that this member is leading, if any. Its replacement always gets a new ballot
+   * number, because two coordinators with the same ballot could propose different snapshots under
+   * one stamp (R1).
    */
   #coordinator: Coordinator | null = null;
   /**
