@@ -9,6 +9,7 @@ const RESTART_LIMIT_MS = 90_000;
 export const RESTART_COLUMNS = [
   'back within 6 s',
   'went `provisional`',
+  'messages per page',
   's until back',
   's until listening',
   "server's CPU, s",
@@ -30,6 +31,7 @@ export const close = ({ server, clients }) => Promise.all([clients.end(), server
 export async function measureRestart(setup) {
   const { name, env, size, clients } = setup;
   const usedMs = await clients.ask('cpu');
+  await clients.ask('activity');
   const stoppedAt = Date.now();
   await setup.server.end('SIGTERM');
   setup.server = await startServer({ ...env, PORT: setup.server.port });
@@ -40,6 +42,7 @@ export async function measureRestart(setup) {
     await sleep(500);
     pages = await clients.ask('pages');
   } while (!pages.every(isBack) && Date.now() < stoppedAt + RESTART_LIMIT_MS);
+  const { sent, received } = await clients.ask('activity');
   const times = pages.map((page) => (isBack(page) ? page.connectedAt - stoppedAt : Infinity));
   const cpuMs = [await setup.server.ask('cpu'), (await clients.ask('cpu')) - usedMs];
   const perPageMs = (cpuMs[0] - (await setup.server.ask('startup-cpu'))) / size;
@@ -49,6 +52,7 @@ export async function measureRestart(setup) {
     name,
     times.filter((ms) => ms <= GRACE_MS).length,
     pages.filter(({ provisionalAt }) => provisionalAt > stoppedAt).length,
+    Math.round((sent + received) / size),
     figure(times.map(toSeconds), RESTART_LIMIT_MS, 1),
     ...[downMs, ...cpuMs].map((ms) => spread([toSeconds(ms)], 1)),
     spread([perPageMs], 1),

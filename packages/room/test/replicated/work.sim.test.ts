@@ -108,6 +108,24 @@ describe('timers', () => {
 });
 
 describe('a restart', () => {
+  test.each([1, 2, 3, 4])('R1b: has one ballot, however late pages return (%i)', async (seed) => {
+    const { sim, open, ada, bob } = await usedRoom({ seed });
+    const late = ['bob', 'cat'];
+    sim.net.partition(late.map((id) => [id]));
+    open(SERVER_ID);
+    const tap = new Wiretap(sim);
+    await sim.run(8000);
+    expect([ada.status, bob.status]).toEqual(['connected', 'provisional']);
+    const statuses = new Set<string>();
+    ada.subscribe(() => statuses.add(ada.status));
+    await bob.add('offline');
+
+    sim.net.heal();
+    await sim.run(10_000);
+    expect([bob.status, ada.value.at(-1)]).toEqual(['connected', 'bob: offline']);
+    expect([tap.ofType('prepare', 'ada').length, [...statuses]]).toEqual([1, ['connected']]);
+  });
+
   test.each([400, 800])('R1a: repeats nothing, at %i ms each way', async (oneWayMs) => {
     const { sim, open, ada } = await roomAt(oneWayMs);
     open(SERVER_ID);

@@ -29,7 +29,7 @@ export class Ballots {
 
   /** @throws DoyenError if this member's code cannot run the recovered state. */
   poll(history: History | null, leader: string): void {
-    const { env, directory } = this.#context;
+    const { env, directory, mode } = this.#context;
     if (this.#coordinator?.hasCommitted) this.#failedBallots = 0;
     if (!this.#coordinator || this.#coordinator.end) {
       // Back off, or two members that both believe they coordinate would keep preempting each
@@ -37,7 +37,8 @@ export class Ballots {
       if (!env.isDue(this.#nextBallotAt)) return;
       this.#nextBallotAt = env.now() + BALLOT_BACKOFF_MS * Math.min(this.#failedBallots++, 10);
 
-      const ballot = createBallot(++env.counters.ballot, env.self);
+      env.counters.ballot += mode.ballotStride;
+      const ballot = createBallot(env.counters.ballot, env.self);
       this.#coordinator = new Coordinator({ ...this.#context, ballot }, history, this.#coordinator);
     }
 

@@ -34,6 +34,7 @@ export interface Liveness extends Hearing {
 export abstract class DevicesMode implements Mode {
   readonly keepsLog = true;
   readonly isLarge = isLargeForNetwork;
+  readonly ballotStride = 1;
   /** About what a new connection sends before it waits for an acknowledgment (RFC 6928). */
   readonly smallUpdateBytes = 14 * 1024;
   readonly firstCallsMs = 50;
