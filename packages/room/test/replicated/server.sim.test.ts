@@ -293,7 +293,7 @@ it('D20c: no message gives a visitor another way to change the state', async () 
   // This forces a recovery, during which the other forgeries arrive.
   send({ type: 'nack', ballot });
   await sim.run(50);
-  const next = `51/${sim.node(SERVER_ID).instance}`;
+  const next = `66/${sim.node(SERVER_ID).instance}`;
   const promise = { type: 'promise', ballot: next, bytes: 1, time: 9e12, isCommitted: true };
   send({ ...promise, voter: SERVER_ID, header: headerOf(snapshot) });
   send({ ...promise, voter: instance, header: headerOf(snapshot) });
