@@ -4,7 +4,7 @@ import { type Definition, initialSnapshot } from '../../src/replicated/protocol/
 import { applyDelta } from '../../src/replicated/protocol/delta.ts';
 import type { BatchedCall } from '../../src/replicated/protocol/messages.ts';
 import type { Snapshot } from '../../src/replicated/protocol/snapshot.ts';
-import { depthOf, type Json, sizeOf } from '../../src/replicated/value/json.ts';
+import { depthOf, type Json, parseJson, sizeOf } from '../../src/replicated/value/json.ts';
 import { findMemo, memoOf } from '../../src/replicated/value/memo.ts';
 
 vi.mock('../../src/replicated/value/memo.ts', { spy: true });
@@ -55,4 +55,17 @@ test.each([0, 3, 62, 63, 64])('R18: an invalid call is refused after %i valid on
 test('R18: a patch that spoils an earlier call is refused', () => {
   const patch = { log: { chunks: { 1: { calls: { 0: { id: 'one' } } } } } };
   expect(() => step(after(70), [CALL], patch)).toThrow(/Invalid/);
+});
+
+test('R39: parsing a message or an entry copies no array, and still freezes and measures it', () => {
+  const parsed = JSON.parse('[[1,-0],[{"tags":["é"]}],[]]');
+  const arrays = [parsed, ...parsed, parsed[1][0].tags];
+  const value = parseJson(parsed, 4);
+
+  const kept = [value, ...value, value[1][0].tags];
+  expect(kept.filter((array, at) => array !== arrays[at] || !Object.isFrozen(array))).toEqual([]);
+  expect(value).toEqual([[1, 0], [{ tags: ['é'] }], []]);
+  expect([sizeOf(value), depthOf(value)]).toEqual([Buffer.byteLength(JSON.stringify(value)), 4]);
+  expect(() => parseJson(JSON.parse('[[[1]]]'), 2)).toThrow('nested more than 2');
+  expect(() => parseJson(JSON.parse('[1,1e999]'), 2)).toThrow('data[1] is Infinity');
 });
