@@ -108,7 +108,7 @@ describe('timers', () => {
 });
 
 describe('a restart', () => {
-  test.each([1, 2, 3, 4])('R1b: has one ballot, however late pages return (%i)', async (seed) => {
+  test.each(range(12))('R1b: has one ballot, however late pages return (%i)', async (seed) => {
     const { sim, open, ada, bob } = await usedRoom({ seed });
     const late = ['bob', 'cat'];
     sim.net.partition(late.map((id) => [id]));
