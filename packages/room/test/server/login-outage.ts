@@ -1,6 +1,7 @@
 // Which page runs the job while tokens cannot be renewed.
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { combine } from '@doyen/core';
 import { broadcastChannel } from '@doyen/core/transport';
 import { type TestContext, test } from 'vitest';
@@ -11,6 +12,8 @@ const EVENTUALLY = { timeout: 45_000, interval: 100 };
 const SETTLING_MS = 10_000;
 /** A page that has lost everyone elects itself only once it has evicted the leader. */
 const ELECTING_MS = 20_000;
+/** Long enough for a page and the server, if each has elected itself, to find that out. */
+const MERGING_MS = 3000;
 
 type Login = 'working' | 'failing' | 'hanging' | 'throwing on the server' | { delayMs: number };
 
@@ -42,13 +45,32 @@ type Page = Awaited<ReturnType<typeof openPage>>;
 
 const runningOf = (pages: Page[]) => pages.filter(({ isRunning }) => isRunning);
 
+const summaryOf = (pages: Page[]) => pages.map(({ isRunning, starts }) => [isRunning, starts]);
+
+/**
+ * Waits until the job has settled in a room that has just opened, and counts starts from there.
+ * The first page can elect itself beside a server that is slow to open the room. Their merge then
+ * restarts the job, which a test would blame on the outage.
+ */
+async function settleJob({ expect }: TestContext, pages: Page[]): Promise<Page> {
+  async function hasSettled(): Promise<boolean> {
+    if (runningOf(pages).length !== 1) return false;
+    const before = summaryOf(pages);
+    await sleep(MERGING_MS);
+    return isDeepStrictEqual(summaryOf(pages), before);
+  }
+
+  await expect.poll(hasSettled, EVENTUALLY).toBe(true);
+  for (const page of pages) page.starts = Number(page.isRunning);
+  return runningOf(pages)[0] as Page;
+}
+
 /** Waits until exactly one page runs the job, checks that it stays so, and returns that page. */
 async function expectOneJob({ expect }: TestContext, pages: Page[]): Promise<Page> {
   await expect.poll(() => runningOf(pages).length, EVENTUALLY).toBe(1);
-  const summary = () => pages.map(({ isRunning, starts }) => [isRunning, starts]);
-  const before = summary();
+  const before = summaryOf(pages);
   await sleep(5000);
-  expect(summary()).toEqual(before);
+  expect(summaryOf(pages)).toEqual(before);
   return runningOf(pages)[0] as Page;
 }
 
@@ -62,8 +84,7 @@ export function loginOutageTests(start: StartSite): void {
     const site = await start(context);
     const pages: Page[] = [];
     for (const id of ids) pages.push(await openPage(site, id));
-    await context.expect.poll(() => runningOf(pages).length, EVENTUALLY).toBe(1);
-    return { site, pages, runner: runningOf(pages)[0] as Page };
+    return { site, pages, runner: await settleJob(context, pages) };
   }
 
   for (const login of ['failing', 'hanging', 'throwing on the server'] as const) {
@@ -134,7 +155,7 @@ export function loginOutageTests(start: StartSite): void {
     const tabs: Page[] = [];
     for (const id of ['a', 'b'])
       tabs.push(await openPage(site, id, { user: 'ann', wrapTransport }));
-    const runner = await expectOneJob(context, tabs);
+    const runner = await settleJob(context, tabs);
 
     await setLogin([runner], 'failing');
     await setLogin(tabs, 'failing');
