@@ -1,3 +1,4 @@
+import { delayInput } from '../../test-support/browsers/delay-input.ts';
 import { SAMPLES } from '../backend/samples.mjs';
 import { startDemo } from '../server.mjs';
 import { expectAccessible } from './accessibility.ts';
@@ -174,4 +175,17 @@ test('both editors agree with the document after a client has inserted CRLF', as
   await tab.area('Leo').press('ControlOrMeta+End');
   await tab.type('Leo', '1');
   await expect.poll(texts).toEqual(Array(4).fill(`a\r\nb\r\n${sample}1`));
+});
+
+test('typing over several lines on a slow device adds no cursor’s label to the note', async ({
+  tabs,
+  demo,
+}) => {
+  const tab = await EditorTab.open(tabs, `http://localhost:${demo.port}`);
+  await expect(tab.cursors('Ada')).toHaveText(['Leo']);
+  await tab.area('Ada').evaluate(delayInput);
+
+  await tab.area('Ada').press('ControlOrMeta+a');
+  await tab.page.keyboard.type('01');
+  await tab.expectSettled('01', { sample: '' });
 });

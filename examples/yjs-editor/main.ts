@@ -49,6 +49,18 @@ new EditorView({
       return Decoration.set(breaks.map(({ index }) => Decoration.mark({}).range(index, index + 2)));
     }),
     EditorView.clipboardInputFilter.of((pasted) => pasted.replace(/\r\n?/g, '\n')),
+    EditorView.domEventHandlers({
+      // When typing joins lines on a slow device, Chrome copies a cursor's label into the text.
+      beforeinput({ inputType, data }, view) {
+        const { from, to } = view.state.selection.main;
+        const joinsLines = view.state.doc.lineAt(from).to < to;
+        if (inputType !== 'insertText' || data === null || !joinsLines) return false;
+
+        const typing = { userEvent: 'input.type', scrollIntoView: true };
+        view.dispatch(view.state.replaceSelection(data), typing);
+        return true;
+      },
+    }),
     keymap.of([...yUndoManagerKeymap, ...defaultKeymap]),
     EditorView.lineWrapping,
     EditorView.contentAttributes.of({ 'aria-label': 'Document' }),

@@ -5,6 +5,7 @@ import { createSecret } from '@doyen/webrtc';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import * as Y from 'yjs';
 import { closeDatabases } from '../../../test-support/browsers/close-databases.ts';
+import { delayInput } from '../../../test-support/browsers/delay-input.ts';
 import { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
 import { readSnippet } from '../../../test-support/snippet.mjs';
 import { buildPages } from '../../common/serve.mjs';
@@ -108,6 +109,18 @@ test('editors and file agree on a text with CRLF and CR, and a paste adds neithe
 
   for (const key of ['ArrowRight', 'Backspace']) await ada.press(key);
   await untilAllHave(`${text.replace('Agenda\r\n', 'Agendas:')}!?\nOne\nTwo`);
+});
+
+test('typing over several lines on a slow device adds no cursor’s label to the text', async () => {
+  const { ada, bob } = await meet();
+  await bob.type('Hello');
+  await ada.sees({ text: 'Untitled\nHello', cursors: ['Bob'] });
+  await ada.page.evaluate(delayInput);
+
+  await ada.press('ControlOrMeta+a');
+  await ada.page.keyboard.type('Hi');
+  await untilStored('Hi');
+  for (const person of [ada, bob]) await person.sees({ ...SAVED, text: 'Hi' });
 });
 
 /** The changelog's route for pages that still put the id in the URL. */
