@@ -164,3 +164,14 @@ describe.each(OUTAGES_MS)('when Leo is offline for %i ms', (outageMs) => {
     expect(leo.notices()).toEqual([expect.stringContaining('Your title “By Leo” was undone')]);
   });
 });
+
+test.each([0, 30, 61, -61])('two cards that are added %i px apart do not overlap', async (y) => {
+  const CARD_HEIGHT = 62;
+  const { people, settle } = await meet();
+  const [ada, leo] = people;
+  void ada.actions.add({ id: 'first', title: 'By Ada', position: { x: 900, y: 0 } });
+  void leo.actions.add({ id: 'second', title: 'By Leo', position: { x: 900, y } });
+
+  const { first, second } = (await settle()).cards;
+  expect(Math.abs(first.position.y - second.position.y)).toBeGreaterThan(CARD_HEIGHT);
+});
