@@ -1,7 +1,6 @@
 // Which page runs the job while tokens cannot be renewed.
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isDeepStrictEqual } from 'node:util';
 import { combine } from '@doyen/core';
 import { broadcastChannel } from '@doyen/core/transport';
 import { type TestContext, test } from 'vitest';
@@ -45,32 +44,30 @@ type Page = Awaited<ReturnType<typeof openPage>>;
 
 const runningOf = (pages: Page[]) => pages.filter(({ isRunning }) => isRunning);
 
-const summaryOf = (pages: Page[]) => pages.map(({ isRunning, starts }) => [isRunning, starts]);
-
 /**
- * Waits until the job has settled in a room that has just opened, and counts starts from there.
- * The first page can elect itself beside a server that is slow to open the room. Their merge then
- * restarts the job, which a test would blame on the outage.
+ * Waits until a room's first page keeps running its job, and counts its starts from there. It can
+ * elect itself beside a server that is slow to open the room. Their merge then restarts the job,
+ * which a test would blame on the outage.
  */
-async function settleJob({ expect }: TestContext, pages: Page[]): Promise<Page> {
+async function settleJob({ expect }: TestContext, first: Page): Promise<void> {
   async function hasSettled(): Promise<boolean> {
-    if (runningOf(pages).length !== 1) return false;
-    const before = summaryOf(pages);
+    const { isRunning, starts } = first;
+    if (!isRunning) return false;
     await sleep(MERGING_MS);
-    return isDeepStrictEqual(summaryOf(pages), before);
+    return first.isRunning && first.starts === starts;
   }
 
   await expect.poll(hasSettled, EVENTUALLY).toBe(true);
-  for (const page of pages) page.starts = Number(page.isRunning);
-  return runningOf(pages)[0] as Page;
+  first.starts = 1;
 }
 
 /** Waits until exactly one page runs the job, checks that it stays so, and returns that page. */
 async function expectOneJob({ expect }: TestContext, pages: Page[]): Promise<Page> {
   await expect.poll(() => runningOf(pages).length, EVENTUALLY).toBe(1);
-  const before = summaryOf(pages);
+  const summary = () => pages.map(({ isRunning, starts }) => [isRunning, starts]);
+  const before = summary();
   await sleep(5000);
-  expect(summaryOf(pages)).toEqual(before);
+  expect(summary()).toEqual(before);
   return runningOf(pages)[0] as Page;
 }
 
@@ -83,8 +80,13 @@ export function loginOutageTests(start: StartSite): void {
   async function openPages(context: TestContext, ids: string[]) {
     const site = await start(context);
     const pages: Page[] = [];
-    for (const id of ids) pages.push(await openPage(site, id));
-    return { site, pages, runner: await settleJob(context, pages) };
+    for (const id of ids) {
+      const page = await openPage(site, id);
+      if (pages.length === 0) await settleJob(context, page);
+      pages.push(page);
+    }
+    await context.expect.poll(() => runningOf(pages).length, EVENTUALLY).toBe(1);
+    return { site, pages, runner: runningOf(pages)[0] as Page };
   }
 
   for (const login of ['failing', 'hanging', 'throwing on the server'] as const) {
@@ -153,9 +155,12 @@ export function loginOutageTests(start: StartSite): void {
     const name = crypto.randomUUID();
     const wrapTransport = (transport) => combine(broadcastChannel({ name }), transport);
     const tabs: Page[] = [];
-    for (const id of ['a', 'b'])
-      tabs.push(await openPage(site, id, { user: 'ann', wrapTransport }));
-    const runner = await settleJob(context, tabs);
+    for (const id of ['a', 'b']) {
+      const tab = await openPage(site, id, { user: 'ann', wrapTransport });
+      if (tabs.length === 0) await settleJob(context, tab);
+      tabs.push(tab);
+    }
+    const runner = await expectOneJob(context, tabs);
 
     await setLogin([runner], 'failing');
     await setLogin(tabs, 'failing');
