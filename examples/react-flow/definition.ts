@@ -16,7 +16,7 @@ export const definition = defineRoom({
     add({ cards }, { id, title, position: { x, y } }: NewCard, call) {
       // Two people who are apart pick the same free spot.
       const column = Object.values(cards).filter((card) => Math.abs(card.position.x - x) < 180);
-      while (column.some((card) => Math.abs(card.position.y - y) < 72)) y += 72;
+      while (column.some((card) => Math.abs(card.position.y - y) < 70)) y += 72;
       cards[id ?? call.id] ??= { title, position: { x, y } };
     },
     rename({ cards }, { id, title, was }: Rename) {

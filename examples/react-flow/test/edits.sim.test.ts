@@ -175,3 +175,11 @@ test.each([0, 30, 61, -61])('two cards that are added %i px apart do not overlap
   const { first, second } = (await settle()).cards;
   expect(Math.abs(first.position.y - second.position.y)).toBeGreaterThan(CARD_HEIGHT);
 });
+
+test('a card that is added on another moves one row down, despite rounding', async () => {
+  const { people, settle } = await meet();
+  const position = { x: 900, y: 56.2 };
+  for (const id of ['first', 'second']) void people[0].actions.add({ id, title: id, position });
+
+  expect((await settle()).cards['second']?.position.y).toBeCloseTo(128.2);
+});
