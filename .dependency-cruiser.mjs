@@ -158,9 +158,10 @@ const rules = [
     to: { path: '^packages/(room|react/src/room)/' },
   },
 
-  ...folders('yjs', '^packages/yjs/src/', [], {
+  ...folders('yjs', '^packages/yjs/src/', ['base/'], {
+    base: [],
     autosave: ['provider'],
-    documents: ['autosave', 'provider'],
+    documents: [],
     provider: [],
     socket: [],
   }),

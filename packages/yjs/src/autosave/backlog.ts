@@ -1,5 +1,5 @@
 import type { DoyenNode } from '@doyen/core';
-import { covers, type Edits } from './edits.ts';
+import { covers, type Edits } from '../base/edits.ts';
 
 /** One opening of a document, which has been closed, and is waiting to be saved. */
 export interface Visit {

@@ -1,5 +1,5 @@
 import * as Y from 'yjs';
-import { type Edits, isEmpty, union, without } from './edits.ts';
+import { type Edits, isEmpty, union, without } from '../base/edits.ts';
 
 /**
  * Edits that are collected one transaction at a time. Joining each to all earlier ones would be

@@ -7,8 +7,8 @@ import {
   setDeadline,
 } from '@doyen/core/internal';
 import * as Y from 'yjs';
+import type { Edits } from '../base/edits.ts';
 import { type Body, decodeBody, encodeBody, REPLY, REQUEST } from './body.ts';
-import type { Edits } from './edits.ts';
 
 export interface Endpoint {
   readonly url: string;

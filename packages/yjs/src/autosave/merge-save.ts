@@ -1,9 +1,9 @@
 import { checkValue, DoyenError, type Rule } from '@doyen/core/internal';
 import { equalFlat } from 'lib0/array';
 import * as Y from 'yjs';
+import { editsOf, isEmpty } from '../base/edits.ts';
 import { answerPoll } from './answer-poll.ts';
 import { type Body, decodeBody, encodeBody, REPLY, REQUEST } from './body.ts';
-import { editsOf, isEmpty } from './edits.ts';
 
 /**
  * Merges a request from {@link autosave} into a stored document. It does no I/O and changes neither

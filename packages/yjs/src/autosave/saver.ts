@@ -1,12 +1,12 @@
 import type { DoyenNode } from '@doyen/core';
 import { Alarm, abortable, DoyenError, UnloadPrompt, watchPage } from '@doyen/core/internal';
 import * as Y from 'yjs';
+import { covers, type Edits, editsOf, without } from '../base/edits.ts';
+import { hasReached } from '../base/update.ts';
 import type { DoyenProvider } from '../provider/provider.ts';
 import { hasEnded, type SaveListener } from '../provider/room-session.ts';
-import { hasReached } from '../provider/update.ts';
 import { Attempts } from './attempts.ts';
 import { Backlog, type Visit } from './backlog.ts';
-import { covers, type Edits, editsOf, without } from './edits.ts';
 import { type Endpoint, isRefusal, type PostOptions, post, type Reply } from './endpoint.ts';
 import { nextRequestAt } from './schedule.ts';
 import { ClosedSource, OpenSource, type Source } from './source.ts';

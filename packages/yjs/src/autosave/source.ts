@@ -1,6 +1,6 @@
 import * as Y from 'yjs';
+import { type Edits, updateBeyond } from '../base/edits.ts';
 import type { Body } from './body.ts';
-import { type Edits, updateBeyond } from './edits.ts';
 
 /** What a saver reads from its document. */
 export interface Source {

@@ -1,6 +1,6 @@
 import * as Y from 'yjs';
+import { covers, type Edits, isEmpty, union, without } from '../base/edits.ts';
 import { EditSet } from './edit-set.ts';
-import { covers, type Edits, isEmpty, union, without } from './edits.ts';
 
 /** Edits that were made at about the same time. */
 interface Batch {

@@ -6,8 +6,8 @@ import {
   outdatedTimeout,
   removeAwarenessStates,
 } from 'y-protocols/awareness';
+import { collectErrors } from '../base/guard-listeners.ts';
 import type { ProviderFault } from './fault.ts';
-import { collectErrors } from './guard-listeners.ts';
 import type { RoomMessage } from './message.ts';
 import type { Participant, Room } from './room.ts';
 

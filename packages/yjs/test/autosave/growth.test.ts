@@ -2,7 +2,7 @@
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import * as Y from 'yjs';
 import { decodeBody, encodeBody, REPLY, REQUEST } from '../../src/autosave/body.ts';
-import { union } from '../../src/autosave/edits.ts';
+import { union } from '../../src/base/edits.ts';
 import { mergeSave } from '../../src/index.ts';
 import { corrected, documentWith, Office } from './office.ts';
 
@@ -15,7 +15,7 @@ vi.mock('yjs', async (importOriginal) => {
     mergeUpdates: vi.fn(actual.mergeUpdates),
   };
 });
-vi.mock('../../src/autosave/edits.ts', async (importOriginal) => {
+vi.mock('../../src/base/edits.ts', async (importOriginal) => {
   const actual = await importOriginal<{ union: typeof union }>();
   return { ...actual, union: vi.fn(actual.union) };
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import * as Y from 'yjs';
-import { editsOf } from '../../src/autosave/edits.ts';
 import { UnsavedEdits } from '../../src/autosave/unsaved-edits.ts';
+import { editsOf } from '../../src/base/edits.ts';
 import { autosave } from '../../src/index.ts';
 import { timerCount } from '../virtual-platform.ts';
 import { documentWith, Office } from './office.ts';

@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import * as Y from 'yjs';
 import { decodeBody, encodeBody, REPLY, REQUEST } from '../../src/autosave/body.ts';
+import { hasReached } from '../../src/base/update.ts';
 import { mergeSave } from '../../src/index.ts';
-import { hasReached } from '../../src/provider/update.ts';
 import { documentWith } from './office.ts';
 
 const stored = Y.encodeStateAsUpdate(documentWith('stored'));

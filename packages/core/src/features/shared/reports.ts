@@ -1,10 +1,10 @@
+import { callListener } from '../../base/call-listener.ts';
 import { DoyenError } from '../../base/error.ts';
 import { describeThrown } from '../../base/thrown.ts';
 import type { FaultEvent } from '../../node/event.ts';
 import { FaultWarnings, isBug } from '../../node/fault-warnings.ts';
 import { reportUncaught } from '../../platform/report-uncaught.ts';
 import { SYSTEM_CLOCK } from '../../platform/system-clock.ts';
-import { callListener } from './call-listener.ts';
 import { type Definition, labelOf } from './definition.ts';
 
 /** One for the whole resource, or an outage would be reported for each of its keys and topics. */

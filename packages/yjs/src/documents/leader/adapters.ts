@@ -2,7 +2,7 @@
 import { formatValue, hasMethods } from '@doyen/core/internal';
 import * as decoding from 'lib0/decoding';
 import * as encoding from 'lib0/encoding';
-import { callGuarded } from '../../provider/guard-listeners.ts';
+import { callGuarded } from '../../base/guard-listeners.ts';
 import type { ServerProvider } from '../types.ts';
 
 export interface Adapter {

@@ -1,7 +1,7 @@
 import * as decoding from 'lib0/decoding';
 import type { Awareness } from 'y-protocols/awareness';
 import * as Y from 'yjs';
-import { covers, type Edits, editsIn, union } from '../../autosave/edits.ts';
+import { covers, type Edits, editsIn, union } from '../../base/edits.ts';
 import type { Version } from '../store.ts';
 import { type Adapter, type AdapterListener, STEP_1, STEP_2 } from './adapters.ts';
 import type { Failure } from './backlog.ts';

@@ -1,6 +1,6 @@
 import { DoyenError } from '@doyen/core/internal';
 import type { SharedContext, TopicContext } from '@doyen/core/shared';
-import { reportThrown } from '../../provider/guard-listeners.ts';
+import { reportThrown } from '../../base/guard-listeners.ts';
 import { SWEEP_MS } from '../limits.ts';
 import type { Batch, Client, LeaderApi, Notice, Request } from '../protocol.ts';
 import type { DocumentStore } from '../store.ts';

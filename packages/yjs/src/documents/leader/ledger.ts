@@ -1,5 +1,5 @@
-import { covers, type Edits, editsIn } from '../../autosave/edits.ts';
-import { mergeUpdates } from '../../provider/update.ts';
+import { covers, type Edits, editsIn } from '../../base/edits.ts';
+import { mergeUpdates } from '../../base/update.ts';
 import { damaged, failedTo } from '../storage-errors.ts';
 import { type DocumentStore, newRowKey, type Row, type RowKey, type Version } from '../store.ts';
 

@@ -1,5 +1,5 @@
 import * as Y from 'yjs';
-import { reportThrown } from '../../provider/guard-listeners.ts';
+import { reportThrown } from '../../base/guard-listeners.ts';
 import { MAX_DOCUMENT_BYTES } from '../limits.ts';
 import type { Client, DocumentNotice, Request } from '../protocol.ts';
 import { tooLarge } from '../storage-errors.ts';

@@ -1,5 +1,5 @@
 import { Alarm } from '@doyen/core/internal';
-import { mergeUpdates } from '../../provider/update.ts';
+import { mergeUpdates } from '../../base/update.ts';
 import { SWEEP_MS } from '../limits.ts';
 import { failedTo } from '../storage-errors.ts';
 import type { DocumentStore, Row, RowKey } from '../store.ts';

@@ -5,9 +5,9 @@ import {
   removeAwarenessStates,
 } from 'y-protocols/awareness';
 import * as Y from 'yjs';
-import { covers, updateBeyond } from '../../autosave/edits.ts';
-import { guardListeners } from '../../provider/guard-listeners.ts';
-import { mergeUpdates } from '../../provider/update.ts';
+import { covers, updateBeyond } from '../../base/edits.ts';
+import { guardListeners } from '../../base/guard-listeners.ts';
+import { mergeUpdates } from '../../base/update.ts';
 import type { Client, DocumentNotice } from '../protocol.ts';
 import { damaged, failedTo } from '../storage-errors.ts';
 import { ANY_GENERATION, type DocumentStore, newRowKey } from '../store.ts';

@@ -10,7 +10,7 @@ import {
   setDeadline,
   UnloadPrompt,
 } from '@doyen/core/internal';
-import { callGuarded } from '../../provider/guard-listeners.ts';
+import { callGuarded } from '../../base/guard-listeners.ts';
 import { MAX_OPEN_DOCUMENTS } from '../limits.ts';
 import type { DocumentStore } from '../store.ts';
 import type { DocumentsSnapshot, OpenDocument, SharedDocuments } from '../types.ts';

@@ -1,6 +1,6 @@
 import { concat } from '@doyen/core/internal';
 import * as Y from 'yjs';
-import { readUpdate } from '../provider/update.ts';
+import { readUpdate } from './update.ts';
 
 /**
  * A set of edits, without their content: where each client's insertions end, and which ranges are
