@@ -109,7 +109,10 @@ function guardedList(observers: Listener[]): Listener[] {
   });
 }
 
-/** Calls the application's code, and reports what it throws. */
+/**
+ * Calls the application's code, and reports what it throws. The core's `callListener()` rethrows in
+ * a microtask instead, which `collectErrors()` could not catch, and which would end a server.
+ */
 export function callGuarded(listener: Listener, values: unknown[] = []): void {
   try {
     listener(...(values as never[]));

@@ -1,5 +1,11 @@
 import type { DoyenNode, Member, SendResult } from '@doyen/core';
-import { type EngineEvent, type Feature, isBounce, YJS_CHANNEL } from '@doyen/core/internal';
+import {
+  callListener,
+  type EngineEvent,
+  type Feature,
+  isBounce,
+  YJS_CHANNEL,
+} from '@doyen/core/internal';
 import {
   decodeEnvelope,
   decodeMessage,
@@ -51,7 +57,7 @@ export class Router implements Feature {
     if (event.type === 'message') {
       this.#receive(event.from, event.data);
     } else if (event.type === 'statechange') {
-      for (const listener of [...this.stateListeners]) isolate(listener);
+      for (const listener of [...this.stateListeners]) callListener(listener);
     } else if (event.type !== 'gap' || event.channel === YJS_CHANNEL) {
       this.#forEachRoom((room) => room.onEvent(event));
     }
@@ -98,18 +104,7 @@ export class Router implements Feature {
   /** The application's listeners run in between, and may connect or disconnect any room. */
   #forEachRoom(act: (room: Route) => void): void {
     for (const [name, room] of [...this.rooms]) {
-      if (this.rooms.get(name) === room) isolate(() => act(room));
+      if (this.rooms.get(name) === room) callListener(() => act(room));
     }
-  }
-}
-
-/** Rethrows an error asynchronously, so that one document's listener cannot stop the others. */
-export function isolate(act: () => void): void {
-  try {
-    act();
-  } catch (error) {
-    queueMicrotask(() => {
-      throw error;
-    });
   }
 }
