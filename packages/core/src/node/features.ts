@@ -89,6 +89,10 @@ export class Features {
     return Math.max(0, ...this.#collect((feature) => feature.busyUntil?.()));
   }
 
+  versionOf(member: Member): number | undefined {
+    return this.#all.findLast((feature) => feature.versionOf)?.versionOf?.(member);
+  }
+
   inspect(): Partial<Inspection> {
     return Object.assign({}, ...this.#collect((feature) => feature.inspect?.()));
   }

@@ -4,6 +4,7 @@ import type { HandoverReason } from '../base/reasons.ts';
 import type { Engine, EngineEvent } from './engine.ts';
 import type { LeaderChangeEvent } from './event.ts';
 import type { Feature, FeatureHost, Proposal } from './feature.ts';
+import type { Features } from './features.ts';
 import { type JobPlacement, MAX_RECOVERY_MS } from './job-placement.ts';
 
 /**
@@ -13,14 +14,10 @@ import { type JobPlacement, MAX_RECOVERY_MS } from './job-placement.ts';
  * Older code then runs until {@link JobPlacement} has forgotten that turn.
  */
 export class VersionPreference implements Feature {
-  /**
-   * What a member has passed to `lead()`, or `undefined` if it does not want to run the work.
-   * `shared()` owns its node, and replaces this.
-   */
-  versionOf: (member: Member) => number | undefined;
   readonly #engine: Engine;
   readonly #placement: JobPlacement;
   readonly #handover: FeatureHost['handover'];
+  readonly #features: Features;
   /** When each former suspect can be offered leadership again, by instance. */
   readonly #steadyAt = new Map<string, number>();
   #termStartedAt = 0;
@@ -31,12 +28,12 @@ export class VersionPreference implements Feature {
     engine: Engine,
     placement: JobPlacement,
     handover: FeatureHost['handover'],
-    versionOf: VersionPreference['versionOf'],
+    features: Features,
   ) {
     this.#engine = engine;
     this.#placement = placement;
     this.#handover = handover;
-    this.versionOf = versionOf;
+    this.#features = features;
   }
 
   onEvent(event: EngineEvent): void {
@@ -94,7 +91,7 @@ export class VersionPreference implements Feature {
   }
 
   propose(): Proposal | undefined {
-    const versionOf = (member: Member) => this.versionOf(member) ?? 0;
+    const versionOf = (member: Member) => this.#features.versionOf(member) ?? 0;
     const preferred = this.#preferred.sort((a, b) => versionOf(b) - versionOf(a));
     if (preferred.length === 0) return undefined;
 
@@ -130,8 +127,10 @@ export class VersionPreference implements Feature {
 
   /** Positive if `member` is newer than `other`, and 0 unless both want the work. */
   compare(member: Member, other = this.#self): number {
-    const otherVersion = other && this.versionOf(other);
-    return otherVersion === undefined ? 0 : (this.versionOf(member) ?? otherVersion) - otherVersion;
+    const otherVersion = other && this.#features.versionOf(other);
+    return otherVersion === undefined
+      ? 0
+      : (this.#features.versionOf(member) ?? otherVersion) - otherVersion;
   }
 
   get #self(): Member | undefined {
@@ -142,7 +141,7 @@ export class VersionPreference implements Feature {
   get #preferred(): Member[] {
     const self = this.#self;
     // This runs before each call to a service, and most nodes with services have no version.
-    if (!self || this.versionOf(self) === undefined) return [];
+    if (!self || this.#features.versionOf(self) === undefined) return [];
     return this.#engine.members.filter(
       (member) => this.compare(member, self) > 0 && !this.#hasFailed(member),
     );
