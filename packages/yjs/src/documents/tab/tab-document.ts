@@ -25,6 +25,27 @@ export interface DocumentOwner {
   onChange(): void;
 }
 
+/** Lasts until the document has loaded, and a leader is listening. */
+interface Startup {
+  isLoaded: boolean;
+  /** Send the edits so far. */
+  readonly sends: (() => void)[];
+}
+
+/** Lasts from one `open` request to the next, because each leader starts without the document. */
+interface Subscription {
+  isAnswered: boolean;
+  /** What must happen before the leader's list is known to account for this document's content. */
+  awaited: 'opened' | 'report' | undefined;
+}
+
+/** The document's place on the disk, until site data is cleared. */
+interface Copy {
+  generation: number;
+  /** Set while the document stays off the disk, from a clearing of site data to the next edit. */
+  isCleared: boolean;
+}
+
 /**
  * One `open()`. It stores each edit itself, and sends it to the leader at the same time, because a
  * tab that closes may complete only one of the two.
@@ -33,28 +54,21 @@ export class TabDocument {
   readonly name: string;
   readonly client: Client;
   readonly handle: OpenDocument;
-  /** Whether the current leader has answered `open`. */
-  isAttached = false;
   isClosed = false;
   readonly #doc = new Y.Doc();
   readonly #awareness = new Awareness(this.#doc);
   readonly #owner: DocumentOwner;
   readonly #writer: EditWriter;
-  #generation = ANY_GENERATION;
+  #startup: Startup | undefined;
+  #subscription: Subscription = { isAnswered: false, awaited: undefined };
+  #copy: Copy = { generation: ANY_GENERATION, isCleared: false };
   #readError: string | undefined;
-  #isLoaded = false;
-  /** Sends the edits so far. Unset once the document has loaded, and a leader is listening. */
-  #waiting: (() => void)[] | undefined = [];
   /** Whether the app is in a transaction, whose `update` event is yet to come. */
   #isEditing = false;
   /** This task's edits, which become one row. */
   readonly #batch: Uint8Array[] = [];
   /** The number of the last edit's request, which is `Infinity` while that waits. */
   #lastEdit = 0;
-  /** What must happen before the leader's list is known to account for this document's content. */
-  #awaited: 'opened' | 'report' | undefined;
-  /** Set while the document stays off the disk, from a clearing of site data to the next edit. */
-  #isCleared = false;
   #isEnded = false;
 
   constructor(name: string, owner: DocumentOwner) {
@@ -64,7 +78,7 @@ export class TabDocument {
     this.#owner = owner;
     this.#writer = new EditWriter({
       store: owner.store,
-      newKey: () => newRowKey(name, this.#generation),
+      newKey: () => newRowKey(name, this.#copy.generation),
       onChange: () => this.#onWritten(),
     });
 
@@ -77,14 +91,15 @@ export class TabDocument {
       if (origin !== this && origin !== 'timeout') this.#sendCursor();
     });
 
-    const whenLoaded = this.#load();
+    const startup: Startup = { isLoaded: false, sends: [] };
+    this.#startup = startup;
+    const whenLoaded = this.#load(startup);
     this.handle = { doc, awareness, whenLoaded, [Symbol.dispose]: () => doc.destroy() };
   }
 
   /** Starts over with a leader that may know nothing of this document. */
   attach(): void {
-    this.isAttached = false;
-    if (this.#waiting) {
+    if (this.#startup) {
       this.#begin();
       return;
     }
@@ -95,7 +110,7 @@ export class TabDocument {
       return;
     }
 
-    if (this.#mayHaveEdits) this.#awaited = 'opened';
+    this.#subscription = { isAnswered: false, awaited: this.#mayHaveEdits ? 'opened' : undefined };
     this.#removeCursors([...this.#awareness.meta.keys()]);
     this.#sendOpen();
   }
@@ -112,7 +127,7 @@ export class TabDocument {
   }
 
   onReport(): void {
-    if (this.#awaited === 'report') this.#awaited = undefined;
+    if (this.#subscription.awaited === 'report') this.#subscription.awaited = undefined;
     this.#discardIfUploaded();
   }
 
@@ -121,9 +136,8 @@ export class TabDocument {
    * logout, after which the user expects nothing to be left on the computer.
    */
   onCleared(): void {
-    this.#generation = ANY_GENERATION;
     this.#writer.discard();
-    this.#isCleared = !this.#mayHaveEdits;
+    this.#copy = { generation: ANY_GENERATION, isCleared: !this.#mayHaveEdits };
     this.#shareAll();
   }
 
@@ -135,10 +149,15 @@ export class TabDocument {
     this.#owner.onChange();
   }
 
+  /** Whether the current leader has answered `open`. */
+  get isAttached(): boolean {
+    return !this.isClosed && this.#subscription.isAnswered;
+  }
+
   /** Whether it may have an edit that the last report does not account for. */
   get isAhead(): boolean {
     const isSending = this.#batch.length > 0 || this.#lastEdit > this.#owner.link.handled;
-    return isSending || this.#awaited !== undefined;
+    return isSending || this.#subscription.awaited !== undefined;
   }
 
   /** A closed document is kept until the leader lists its edits, and they are safe without it. */
@@ -158,27 +177,27 @@ export class TabDocument {
     return this.isAhead || this.#owner.isReported(this.name);
   }
 
-  async #load(): Promise<void> {
+  async #load(startup: Startup): Promise<void> {
     try {
       const { generation, copies, edits } = await this.#owner.store.read(this.name);
-      this.#generation = generation;
+      this.#copy.generation = generation;
       const applyRows = () => [...copies, ...edits].map(({ update }) => this.#applyRow(update));
       if (!this.isClosed) Y.transact(this.#doc, applyRows, this, false);
     } catch (error) {
       this.#readError = failedTo('read', error);
     }
 
-    this.#isLoaded = true;
+    startup.isLoaded = true;
     this.#begin();
     this.#owner.onChange();
   }
 
   #begin(): void {
-    const waiting = this.#waiting;
-    if (!waiting || !this.#isLoaded || !this.#owner.link.isAttached) return;
+    const startup = this.#startup;
+    if (!startup?.isLoaded || !this.#owner.link.isAttached) return;
 
-    this.#waiting = undefined;
-    for (const send of waiting) send();
+    this.#startup = undefined;
+    for (const send of startup.sends) send();
     if (!this.isClosed) this.#sendOpen();
   }
 
@@ -191,8 +210,8 @@ export class TabDocument {
   }
 
   #apply({ update, isEdit }: { update: Uint8Array; isEdit: boolean }): void {
-    if (isEdit && !this.#awaited) {
-      this.#awaited = 'report';
+    if (isEdit && !this.#subscription.awaited) {
+      this.#subscription.awaited = 'report';
       this.#owner.onChange();
     }
     Y.applyUpdate(this.#doc, update, this);
@@ -201,16 +220,16 @@ export class TabDocument {
   /** Whatever the leader lacks counts as an edit, because its author may have crashed unsaved. */
   #onOpened(notice: DocumentNotice & { type: 'opened' }): void {
     // A tab that never learned its generation would outlive every removal that it misses.
-    if (this.#generation === ANY_GENERATION) this.#generation = notice.generation;
+    if (this.#copy.generation === ANY_GENERATION) this.#copy.generation = notice.generation;
 
     // Since a clearing, it may have received edits that only it has left.
-    if (this.#awaited === 'opened') this.#isCleared = false;
+    if (this.#subscription.awaited === 'opened') this.#copy.isCleared = false;
 
     const theirs = Y.decodeSnapshot(notice.snapshot);
     if (!covers(theirs, Y.snapshot(this.#doc))) this.#share(updateBeyond(theirs, this.#doc));
 
-    this.isAttached = true;
-    this.#awaited = undefined;
+    this.#subscription.isAnswered = true;
+    this.#subscription.awaited = undefined;
     // The leader has read the same rows, and reports what is still wrong with them.
     this.#readError = undefined;
     this.#owner.onChange();
@@ -228,27 +247,27 @@ export class TabDocument {
     if (batch.length === 0) return;
 
     // The first edit after a clearing is useless without the rest of the document.
-    const edit = this.#isCleared ? Y.encodeStateAsUpdate(this.#doc) : mergeUpdates(batch);
-    this.#isCleared = false;
+    const edit = this.#copy.isCleared ? Y.encodeStateAsUpdate(this.#doc) : mergeUpdates(batch);
+    this.#copy.isCleared = false;
     this.#share(edit);
   }
 
   #shareAll(): void {
-    if (!this.#isCleared && !this.#isEnded) this.#share(Y.encodeStateAsUpdate(this.#doc));
+    if (!this.#copy.isCleared && !this.#isEnded) this.#share(Y.encodeStateAsUpdate(this.#doc));
   }
 
   #share(update: Uint8Array): void {
-    if (this.#isCleared || this.#isEnded) return;
+    if (this.#copy.isCleared || this.#isEnded) return;
     const { name, client } = this;
-    const key = newRowKey(name, this.#generation);
+    const key = newRowKey(name, this.#copy.generation);
     this.#writer.write([{ key, update }]);
 
     const send = (): void => {
-      const edit = { name, client, generation: this.#generation, update, key };
+      const edit = { name, client, generation: this.#copy.generation, update, key };
       if (!this.#isEnded) this.#lastEdit = this.#owner.link.send({ type: 'edit', ...edit });
     };
     this.#lastEdit = Infinity;
-    if (this.#waiting) this.#waiting.push(send);
+    if (this.#startup) this.#startup.sends.push(send);
     else send();
   }
 
@@ -270,9 +289,9 @@ export class TabDocument {
 
     // An answer to `open` no longer counts, and Yjs emits no `update` for an edit whose observer
     // has closed the document. In both cases, the leader gets everything instead.
-    if (this.#awaited === 'opened' || this.#isEditing) {
-      this.#awaited = undefined;
-      this.#isCleared &&= !this.#isEditing;
+    if (this.#subscription.awaited === 'opened' || this.#isEditing) {
+      this.#subscription.awaited = undefined;
+      this.#copy.isCleared &&= !this.#isEditing;
       this.#shareAll();
     }
     this.#owner.link.send({ type: 'close', name, client });
@@ -282,13 +301,13 @@ export class TabDocument {
   #sendOpen(): void {
     const { name, client } = this;
     const stateVector = Y.encodeStateVector(this.#doc);
-    const generation = this.#generation;
+    const generation = this.#copy.generation;
     this.#owner.link.send({ type: 'open', name, client, generation, stateVector });
   }
 
   #sendCursor(): void {
     const { name, client } = this;
-    if (this.isClosed || !this.isAttached) return;
+    if (!this.isAttached) return;
     const update = encodeAwarenessUpdate(this.#awareness, [client]);
     this.#owner.link.send({ type: 'cursor', name, client, update });
   }
