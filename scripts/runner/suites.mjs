@@ -82,14 +82,12 @@ export const SUITES = [
     { name: 'real-time', workers: 3, cores: 1 },
     { name: 'docs', script: ['test:docs'], programs: [chromium] },
     { name: 'brokers', cores: 0.5, programs: [redis, nats] },
-    { name: 'hocuspocus-4', programs: [chromium] },
     { name: 'io', workers: 2, cores: 1 },
     { name: 'native', folder: '**/native', cores: 0.5 },
     { name: 'browser-core', tier: 'quick', programs: [chromium] },
     // Postgres takes nearly three times as long to initialize beside other browsers.
     { name: 'pglite', folder: 'examples/pglite', cores: Infinity, programs: [chromium] },
     { name: 'controls', tier: 'extra', workers: 2, programs: [chromium] },
-    { name: 'hocuspocus-4-controls', tier: 'extra', programs: [chromium] },
     {
       name: 'bench',
       script: ['bench', '--', '--smoke'],

@@ -17,7 +17,7 @@ export type DocumentsFactory = (context: {
   readonly signal: AbortSignal;
 }) => (name: string, doc: Y.Doc) => ServerProvider;
 
-/** A `HocuspocusProvider`, or y-websocket's `WebsocketProvider` with `disableBc: true`. */
+/** The provider of Hocuspocus 4, or y-websocket's `WebsocketProvider` with `disableBc: true`. */
 export interface ServerProvider {
   readonly awareness: Awareness | null;
   destroy(): void;

@@ -23,7 +23,7 @@ const warned = new Set<string>();
 
 const REASONS: Record<UnshareReason, string> = {
   'address-in-use':
-    'another tab has the same Hocuspocus document open. To share it, use version 4 of the server, and pass sessionAwareness: true to HocuspocusProvider',
+    'another tab has the same Hocuspocus document open. To share it, pass sessionAwareness: true to HocuspocusProvider',
   'join-failed': 'it could not join the other tabs',
   'no-leader':
     'no leader has answered within 10 s. If you pass node, call sharedSocket() on every member',

@@ -38,6 +38,10 @@ it.each([
   [() => ({ destroy: () => undefined }), /must return a HocuspocusProvider .*got Object/],
   [() => undefined, /got undefined/],
   [
+    () => ({ forceSync: () => undefined, attach: () => undefined, destroy: () => undefined }),
+    /older than version 4.*Upgrade @hocuspocus\/provider/,
+  ],
+  [
     (name, doc) => new WebsocketProvider('ws://server', name, doc, { connect: false }),
     /pass disableBc: true/,
   ],

@@ -5,7 +5,7 @@ import { docs, getYDoc, setupWSConnection } from '@y/websocket-server/utils';
 import { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
 import type { DocumentsFactory } from '../../src/index.ts';
-import type { ServerEnd } from '../socket/network.ts';
+import { type ServerEnd, serveHocuspocus } from '../socket/network.ts';
 
 /** `hocuspocus-plain` has no `sessionAwareness`, and `silent` is a y-websocket without echoes. */
 export const KINDS = ['y-websocket', 'hocuspocus', 'hocuspocus-plain', 'silent'] as const;
@@ -50,10 +50,7 @@ export class SimulatedServer {
     const login = url.searchParams.get('login') ?? '';
     end.on('message', (data) => this.frames.push({ login, text: Buffer.from(data).toString() }));
     if (this.#kind.startsWith('hocuspocus')) {
-      const request = new Request(end.url.replace('ws:', 'http:'));
-      const client = this.#hocuspocus.handleConnection(end as never, request);
-      end.on('message', (data) => client.handleMessage(data));
-      end.on('close', (code) => client.handleClose({ code, reason: '' }));
+      serveHocuspocus(this.#hocuspocus, end);
       return;
     }
 

@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events';
 import type { Simulation } from '@doyen/core/testing';
+import type { Hocuspocus } from '@hocuspocus/server';
 import { currentTab, runAs } from '../virtual-platform.ts';
 
 /** The server's end of a simulated WebSocket, with the part of `ws` that servers use. */
@@ -32,6 +33,15 @@ export class ServerEnd extends EventEmitter {
     this.#client.receive(Object.assign(new Event('close'), { code, reason: '', wasClean: true }));
     this.emit('close', code, Buffer.alloc(0));
   }
+}
+
+export function serveHocuspocus(server: Hocuspocus, end: ServerEnd): void {
+  const client = server.handleConnection(
+    end as never,
+    new Request(end.url.replace('ws:', 'http:')),
+  );
+  end.on('message', (data) => client.handleMessage(data));
+  end.on('close', (code) => client.handleClose({ code, reason: '' }));
 }
 
 /** Connects simulated tabs to a server, in virtual time. */

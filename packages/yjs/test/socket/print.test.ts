@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { SimulatedOffice, textOf } from './simulated-office.ts';
 
 describe.each(['y-websocket', 'hocuspocus'] as const)('%s', (protocol) => {
-  /** Opens a document in a tab, and for a colleague. Hocuspocus 3 shares only different ones. */
+  /** Opens a document in a tab, and for a colleague. By default, Hocuspocus cannot share one. */
   async function open(office: SimulatedOffice, tab: string) {
     const room = protocol === 'hocuspocus' ? tab : 'doc';
     const saved = { doc: await office.document(room) };

@@ -58,7 +58,7 @@ async function play(
 
   const open = async () => {
     const tab = `t${++count}`;
-    // Hocuspocus 3 shares a connection only between different documents.
+    // Without `sessionAwareness`, Hocuspocus shares a connection only between different documents.
     const room = options.protocol === 'hocuspocus' ? tab : 'doc';
     await office.document(room);
     if (!outsiders.has(room)) outsiders.set(room, office.open('', { room }));

@@ -2,13 +2,12 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { Hocuspocus as Hocuspocus4 } from '@hocuspocus/server';
+import { Hocuspocus } from '@hocuspocus/server';
 import { docs, getYDoc, setupWSConnection } from '@y/websocket-server/utils';
-import { Hocuspocus } from 'hocuspocus-server-3';
 import { type WebSocket, WebSocketServer } from 'ws';
 import type * as Y from 'yjs';
 
-export type ServerKind = 'y-websocket' | 'hocuspocus-3' | 'hocuspocus-4';
+export type ServerKind = 'y-websocket' | 'hocuspocus';
 export interface Login {
   readonly cookie: string;
   readonly token: string;
@@ -43,10 +42,7 @@ export class SyncServer {
   }
 
   static async start(kind: ServerKind, pages?: RequestListener): Promise<SyncServer> {
-    const Version4 = kind === 'hocuspocus-4' && Hocuspocus4;
-    const server = new SyncServer(kind, (self) =>
-      kind === 'y-websocket' ? yWebsocket(self) : hocuspocus(self, Version4),
-    );
+    const server = new SyncServer(kind, kind === 'y-websocket' ? yWebsocket : hocuspocus);
     if (pages) server.#http.on('request', pages);
     server.#http.on('upgrade', (request, stream, head) => {
       if (server.isDown) return void stream.destroy();
@@ -174,8 +170,8 @@ function yWebsocket(server: SyncServer): Backend {
   };
 }
 
-function hocuspocus(server: SyncServer, Version4: typeof Hocuspocus4 | false): Backend {
-  const instance = new (Version4 ? (Version4 as unknown as typeof Hocuspocus) : Hocuspocus)({
+function hocuspocus(server: SyncServer): Backend {
+  const instance = new Hocuspocus({
     quiet: true,
     async onAuthenticate({
       token,
@@ -184,9 +180,7 @@ function hocuspocus(server: SyncServer, Version4: typeof Hocuspocus4 | false): B
       requestParameters,
       connectionConfig,
     }) {
-      const { cookie = '' } = Version4
-        ? Object.fromEntries(requestHeaders as never)
-        : requestHeaders;
+      const cookie = requestHeaders.get('cookie') ?? '';
       const user = requestParameters.get('user') ?? '';
       const verdict = server.judge({ cookie, token, user, room: documentName });
       // Without a message, Hocuspocus logs nothing.
@@ -198,9 +192,8 @@ function hocuspocus(server: SyncServer, Version4: typeof Hocuspocus4 | false): B
   const kept = new Map<string, ReturnType<Hocuspocus['openDirectConnection']>>();
   return {
     serve(socket, request) {
-      if (!Version4) return instance.handleConnection(socket, request);
       const headers = { cookie: request.headers.cookie ?? '' };
-      const client = (instance as unknown as Hocuspocus4).handleConnection(
+      const client = instance.handleConnection(
         socket,
         new Request(`http://host${request.url}`, { headers }),
       );

@@ -1,8 +1,8 @@
 import type { DoyenNode } from '@doyen/core';
 import { type Simulation, simulate } from '@doyen/core/testing';
+import { HocuspocusProvider, HocuspocusProviderWebsocket } from '@hocuspocus/provider';
+import { Hocuspocus } from '@hocuspocus/server';
 import { docs, getYDoc, setupWSConnection } from '@y/websocket-server/utils';
-import { HocuspocusProvider, HocuspocusProviderWebsocket } from 'hocuspocus-provider-3';
-import { Hocuspocus } from 'hocuspocus-server-3';
 import { onTestFinished, vi } from 'vitest';
 import type { Awareness } from 'y-protocols/awareness';
 import { WebsocketProvider } from 'y-websocket';
@@ -13,7 +13,7 @@ import { groupOnNode } from '../../src/socket/groups.ts';
 import { HOCUSPOCUS } from '../../src/socket/protocols/hocuspocus.ts';
 import { VirtualSocket } from '../../src/socket/virtual-socket.ts';
 import { ChannelOfTab, enter, exit, own, runAs } from '../virtual-platform.ts';
-import { Network, type ServerEnd } from './network.ts';
+import { Network, type ServerEnd, serveHocuspocus } from './network.ts';
 
 export interface OfficeOptions {
   readonly seed?: number;
@@ -41,16 +41,15 @@ export class SimulatedOffice {
   /** A test can replace the server. */
   serve: (end: ServerEnd) => void;
   readonly #protocol: OfficeOptions['protocol'];
-  readonly #hocuspocus = new Hocuspocus({ quiet: true });
+  readonly #hocuspocus = new Hocuspocus({ quiet: true, flushDelay: false });
   readonly #editors: Editor[] = [];
 
   constructor({ seed = 1, engine = 'tabs', protocol = 'y-websocket' }: OfficeOptions = {}) {
     this.sim = simulate({ seed, engine, nodes: 0, started: own });
     this.#protocol = protocol;
     this.serve = (end) => {
-      const request = { url: new URL(end.url).pathname, headers: {} };
-      if (protocol === 'y-websocket') setupWSConnection(end as never, request as never);
-      else this.#hocuspocus.handleConnection(end as never, request as never);
+      if (protocol === 'hocuspocus') serveHocuspocus(this.#hocuspocus, end);
+      else setupWSConnection(end as never, { url: new URL(end.url).pathname } as never);
     };
     this.network = new Network(this.sim, (end) => this.serve(end));
     enter(this.sim);
@@ -159,9 +158,7 @@ function openHocuspocus(document: Y.Doc, { room: name, node }: Entry) {
       super({
         ...target,
         attach: (listener) => groupOnNode(node as DoyenNode, 'key', target).add(listener),
-        // Hocuspocus 3 reconnects even if it is destroyed during its backoff. In a real tab that
-        // has closed, that timer would not run.
-        onUnshare: (reason) => node?.state !== 'left' && unshared.push(reason),
+        onUnshare: (reason) => unshared.push(reason),
       });
     }
   }

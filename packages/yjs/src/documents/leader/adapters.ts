@@ -3,6 +3,7 @@ import { formatValue, hasMethods } from '@doyen/core/internal';
 import * as decoding from 'lib0/decoding';
 import * as encoding from 'lib0/encoding';
 import { callGuarded } from '../../base/guard-listeners.ts';
+import { outdatedHocuspocusError } from '../../base/outdated-hocuspocus.ts';
 import type { ServerProvider } from '../types.ts';
 
 export interface Adapter {
@@ -24,6 +25,7 @@ export interface AdapterListener {
 }
 
 interface HocuspocusProvider extends ServerProvider {
+  readonly effectiveName: string;
   readonly authorizedScope?: string;
   readonly configuration: {
     readonly websocketProvider: { readonly status: string; readonly webSocket: WebSocket | null };
@@ -48,19 +50,24 @@ interface WebsocketProvider extends ServerProvider {
 
 /** @throws TypeError if the provider is not supported. */
 export function adapt(provider: ServerProvider, listener: AdapterListener): Adapter {
-  const isHocuspocus = hasMethods(provider, 'attach', 'forceSync');
+  // Only since version 4 does a provider have an `effectiveName`.
+  const isHocuspocus = hasMethods(provider, 'forceSync');
+  if (isHocuspocus && 'effectiveName' in provider) {
+    return adaptHocuspocus(provider as HocuspocusProvider, listener);
+  }
+
   const isWebsocket = hasMethods(provider, 'connectBc') && 'ws' in provider;
-  if (isHocuspocus) return adaptHocuspocus(provider as HocuspocusProvider, listener);
   if (isWebsocket && (provider as WebsocketProvider).disableBc) {
     return adaptWebsocket(provider as WebsocketProvider, listener);
   }
 
   if (hasMethods(provider, 'destroy')) provider.destroy();
+  if (isHocuspocus) throw outdatedHocuspocusError('sharedDocuments()');
   const kind = Object(provider) === provider ? provider.constructor?.name : formatValue(provider);
   throw new TypeError(
     isWebsocket
       ? "sharedDocuments(): pass disableBc: true to the WebsocketProvider. Its channel between tabs would give one user's documents to another."
-      : `sharedDocuments(): the factory's function must return a HocuspocusProvider (version 3 or 4) or y-websocket's WebsocketProvider, got ${kind}.`,
+      : `sharedDocuments(): the factory's function must return a HocuspocusProvider or y-websocket's WebsocketProvider, got ${kind}.`,
   );
 }
 

@@ -48,7 +48,6 @@ export class Connection {
   failure: Failure | undefined;
   readonly #options: ConnectionOptions;
   readonly #adapter: Adapter;
-  readonly #startedAt = performance.now();
   #exchange: Exchange;
   #isFailureReported = false;
   #isClosed = false;
@@ -102,11 +101,6 @@ export class Connection {
   /** Whether the server has accepted the login, on a socket that is still open. */
   get isLive(): boolean {
     return this.#exchange.hasAsked && this.#adapter.isOpen();
-  }
-
-  get isIgnored(): boolean {
-    const isOld = performance.now() - this.#startedAt > MAX_MISSES * CHECK_MS;
-    return isOld && !this.#exchange.hasAsked && this.#adapter.isOpen();
   }
 
   get isSynced(): boolean {

@@ -81,14 +81,8 @@ export class Scheduler {
 
   /** Retries failed writes, closes an unused socket, and finds the edits of tabs that are gone. */
   sweep(): Promise<void> {
-    const sessions = [...this.#sessions.values()];
-    for (const { ledger } of sessions) ledger.save({ isRetry: true });
-
-    // A Hocuspocus 3 server never answers again for a document that it has refused on a socket.
-    const isStuck = sessions.some(
-      ({ name, isIgnored }) => isIgnored && this.#backlog.isRefused(name),
-    );
-    if (isStuck || !this.#hasConnections) this.#disconnect();
+    for (const { ledger } of this.#sessions.values()) ledger.save({ isRetry: true });
+    if (!this.#hasConnections) this.#disconnect();
     return this.survey();
   }
 

@@ -202,11 +202,6 @@ export class Session {
     return this.#connection?.isLive ?? false;
   }
 
-  /** Whether the server has left an attempt on an open socket unanswered for a long time. */
-  get isIgnored(): boolean {
-    return this.#connection?.isIgnored ?? false;
-  }
-
   get isSynced(): boolean {
     return this.#connection?.isSynced ?? false;
   }

@@ -1,5 +1,7 @@
 import { Alarm } from '@doyen/core/internal';
 import * as decoding from 'lib0/decoding';
+import { reportThrown } from '../../base/guard-listeners.ts';
+import { outdatedHocuspocusError } from '../../base/outdated-hocuspocus.ts';
 import type { Frame } from '../messages.ts';
 import {
   AUTH,
@@ -30,6 +32,7 @@ export const HOCUSPOCUS: Protocol = {
   standardTypes: [SYNC, AWARENESS, AUTH, QUERY_AWARENESS, CLOSE],
   closeType: CLOSE,
   isRefusal,
+  checkSent: reportIfOutdated,
   createRouter: (connection) => new AddressRouter(connection),
 };
 
@@ -85,7 +88,7 @@ class AddressRouter implements Router {
     const connection = this.#connection;
     this.#receivedCount += 1;
 
-    // Version 4's ping has no address.
+    // The server's ping has no address.
     if (!head) {
       for (const client of connection.clients) connection.deliver(client, frame);
       return;
@@ -130,6 +133,26 @@ class AddressRouter implements Router {
   }
 }
 
+/**
+ * Since version 4, a provider sends its version after its token. An older one's frames still pass,
+ * because dropping them would lose edits.
+ */
+function reportIfOutdated({ type, body }: Head): void {
+  if (hasReportedOutdated || type !== AUTH || body[0] !== TOKEN) return;
+
+  const endsAfterToken = tryToRead(body.subarray(1), (decoder) => {
+    decoding.readVarString(decoder);
+    return !decoding.hasContent(decoder);
+  });
+  if (!endsAfterToken) return;
+
+  hasReportedOutdated = true;
+  reportThrown(outdatedHocuspocusError('sharedSocket()'));
+}
+
+/** A provider logs in again on every connection, which would flood the console. */
+let hasReportedOutdated = false;
+
 function isRefusal({ type, body }: Head): boolean {
   return type === AUTH && body[0] === PERMISSION_DENIED;
 }
@@ -139,6 +162,7 @@ function isReadOnlyGrant({ type, body }: Head): boolean {
   return tryToRead(body.subarray(1), decoding.readVarString) === 'readonly';
 }
 
+const TOKEN = 0;
 const PERMISSION_DENIED = 1;
 const AUTHENTICATED = 2;
 const REPLY_MS = 3000;

@@ -1,6 +1,5 @@
 // A notes app without a screen. It uses only the public API, and the unmodified providers.
-import * as version4 from '@hocuspocus/provider';
-import * as version3 from 'hocuspocus-provider-3';
+import { HocuspocusProvider, HocuspocusProviderWebsocket } from '@hocuspocus/provider';
 import { WebsocketProvider } from 'y-websocket';
 import type * as Y from 'yjs';
 import { sharedDocuments } from '../../../src/index.ts';
@@ -157,15 +156,14 @@ function connectorOf({ kind, url, user, sessionAwareness = true }: Settings, sig
     return (name: string, doc: Y.Doc) => new WebsocketProvider(url, name, doc, options);
   }
 
-  const library = kind === 'hocuspocus-4' ? version4 : (version3 as unknown as typeof version4);
-  const websocketProvider = new library.HocuspocusProviderWebsocket({
+  const websocketProvider = new HocuspocusProviderWebsocket({
     url: `${url}?user=${user}`,
     ...{ delay: 250, minDelay: 250, maxDelay: 250 },
   });
   signal.onabort = () => websocketProvider.destroy();
   const token = () => document.cookie;
   return (name: string, document: Y.Doc) =>
-    new library.HocuspocusProvider({ websocketProvider, name, document, token, sessionAwareness });
+    new HocuspocusProvider({ websocketProvider, name, document, token, sessionAwareness });
 }
 
 function counted<Provider extends { destroy(): void }>(name: string, provider: Provider): Provider {

@@ -1,5 +1,4 @@
-import * as version4 from '@hocuspocus/provider';
-import * as version3 from 'hocuspocus-provider-3';
+import { HocuspocusProvider } from '@hocuspocus/provider';
 import type { Awareness } from 'y-protocols/awareness';
 import { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
@@ -13,11 +12,10 @@ export class Colleague {
 
   constructor({ kind, url }: SyncServer, name: string) {
     const token = 'outsider';
-    const library = kind === 'hocuspocus-4' ? version4 : (version3 as unknown as typeof version4);
     this.#provider =
       kind === 'y-websocket'
         ? new WebsocketProvider(url, name, this.#doc, { params: { token }, disableBc: true })
-        : new library.HocuspocusProvider({
+        : new HocuspocusProvider({
             url: `${url}/${token}`,
             name,
             document: this.#doc,

@@ -6,7 +6,7 @@ import { setUpHomes } from './home.ts';
 
 // Chromium runs these stories on every server, so each of the others gets one.
 const BROWSERS = [
-  { name: 'Firefox', launch: firefox.launch, kind: 'hocuspocus-4' },
+  { name: 'Firefox', launch: firefox.launch, kind: 'hocuspocus' },
   { name: 'WebKit', launch: webkit.launch, kind: 'y-websocket' },
 ] as const;
 

@@ -12,7 +12,7 @@ import { append, wordsOf } from './words.ts';
 
 export type Browser<Driver extends TestTab> = Omit<TestBrowser<Driver>, 'start'>;
 
-export const SERVERS: ServerKind[] = ['y-websocket', 'hocuspocus-3', 'hocuspocus-4'];
+export const SERVERS: ServerKind[] = ['y-websocket', 'hocuspocus'];
 
 /** The snapshot when there is nothing to do or to report. */
 export const IDLE = {
@@ -145,7 +145,7 @@ export function setUpHomes<Driver extends TestTab>(launch: () => Promise<Browser
   });
   afterAll(() => browser?.close());
 
-  return async (kind: ServerKind = 'hocuspocus-4'): Promise<Home<Driver>> => {
+  return async (kind: ServerKind = 'hocuspocus'): Promise<Home<Driver>> => {
     const hangs: ServerResponse[] = [];
     const server = await SyncServer.start(kind, (request, response) =>
       request.url === '/hang' ? hangs.push(response) : pages(request, response),

@@ -74,15 +74,13 @@ describe.each(SERVERS)('on %s', (kind) => {
 
 describe('a refused document', () => {
   // Hocuspocus applies the goodbye of a refused provider to the next one with the same address.
-  // Version 3 never answers a second login on the same socket, so each of its retries is slow.
   it.each([
-    { kind: 'hocuspocus-3', sessionAwareness: false, refusalCount: 1 },
-    { kind: 'hocuspocus-4', sessionAwareness: false, refusalCount: 2 },
-    { kind: 'hocuspocus-4', sessionAwareness: true, refusalCount: 2 },
-    { kind: 'y-websocket', sessionAwareness: false, refusalCount: 2 },
+    { kind: 'hocuspocus', sessionAwareness: false },
+    { kind: 'hocuspocus', sessionAwareness: true },
+    { kind: 'y-websocket', sessionAwareness: false },
   ] as const)(
     'Y73: is retried with backoff, and heals on $kind, sessionAwareness: $sessionAwareness',
-    async ({ kind, sessionAwareness, refusalCount }) => {
+    async ({ kind, sessionAwareness }) => {
       const home = await start(kind);
       const times = () =>
         home.attempts.filter(({ room }) => room === 'diary').map(({ atMs }) => atMs);
@@ -95,7 +93,7 @@ describe('a refused document', () => {
 
       // Typing is no reason to ask again.
       for (const word of ['fog', 'rain', 'snow']) await tab.type('diary', word);
-      await eventually(() => times().length).toBeGreaterThanOrEqual(refusalCount);
+      await eventually(() => times().length).toBeGreaterThanOrEqual(2);
       expect(await tab.statusOf('diary')).toBe('refused');
 
       home.judge = () => 'write';
@@ -113,8 +111,8 @@ describe('a refused document', () => {
 
 describe('a document that is closed and opened again in quick succession', () => {
   // The server's answer to one provider's goodbye then reaches the next provider.
-  it.each(['hocuspocus-3', 'hocuspocus-4'] as const)('Y71: keeps syncing on %s', async (kind) => {
-    const home = await start(kind);
+  it('Y71: keeps syncing on Hocuspocus', async () => {
+    const home = await start('hocuspocus');
     const tab = await home.tab({ sessionAwareness: false });
     await tab.open('list');
     const words = Array.from({ length: 30 }, (_, at) => `day-${at}`);
@@ -161,7 +159,7 @@ describe('a logout', () => {
     await eventually(() => tab.words('list')).toEqual(['cheese']);
   });
 
-  it.each(['y-websocket', 'hocuspocus-4'] as const)(
+  it.each(['y-websocket', 'hocuspocus'] as const)(
     "Y74: old tabs keep their edits out of the next user's session on %s",
     async (kind) => {
       const home = await start(kind);

@@ -192,7 +192,7 @@ describe('a user with a lot of data', { timeout: 180_000 }, () => {
     for (const name of edited) expect(await home.wordsOnServer(name)).toEqual(wordsOf(name));
   });
 
-  it.each(['y-websocket', 'hocuspocus-4'] as const)(
+  it.each(['y-websocket', 'hocuspocus'] as const)(
     'Y71: uploads a document of 10 MB once on %s, and then only its edits',
     async (kind) => {
       const home = await start(kind);

@@ -9,7 +9,7 @@ describe('a leader in the middle of an upload', () => {
   const start = setUpChromiumHomes({ needsVisibility: true });
 
   it.each([
-    { fault: 'closes', kind: 'hocuspocus-3', end: (tab: Tab) => tab.close() },
+    { fault: 'closes', kind: 'hocuspocus', end: (tab: Tab) => tab.close() },
     { fault: 'crashes', kind: 'y-websocket', end: (tab: Tab) => tab.kill() },
   ] as const)(
     'Y71a: $fault, and the next one uploads its closed document',
@@ -26,8 +26,8 @@ describe('a leader in the middle of an upload', () => {
 
   it.each([
     { fault: 'hangs', kind: 'y-websocket', pause: hang },
-    { fault: 'hangs', kind: 'hocuspocus-4', pause: hang },
-    { fault: 'is frozen', kind: 'hocuspocus-3', pause: freeze },
+    { fault: 'hangs', kind: 'hocuspocus', pause: hang },
+    { fault: 'is frozen', kind: 'hocuspocus', pause: freeze },
   ] as const)('Y71a: $fault on $kind, is replaced, and catches up', async ({ kind, pause }) => {
     const home = await start(kind);
     const colleague = home.colleague('list');

@@ -1,8 +1,7 @@
 // Runs the unmodified providers, on a plain WebSocket or on a shared one.
 import { join } from '@doyen/core';
 import { broadcastChannel } from '@doyen/core/transport';
-import * as version4 from '@hocuspocus/provider';
-import * as version3 from 'hocuspocus-provider-3';
+import { HocuspocusProvider, HocuspocusProviderWebsocket } from '@hocuspocus/provider';
 import type { Awareness } from 'y-protocols/awareness';
 import { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
@@ -103,21 +102,20 @@ class WebsocketEditor extends Editor {
 }
 
 class HocuspocusEditor extends Editor {
-  readonly provider: version4.HocuspocusProvider;
+  readonly provider: HocuspocusProvider;
   readonly awareness: Awareness;
   #token: string;
 
   constructor(entry: Entry, WebSocketPolyfill: typeof WebSocket) {
     super();
-    const { kind, url, room, token = '', sessionAwareness = kind === 'hocuspocus-4' } = entry;
-    const library = kind === 'hocuspocus-4' ? version4 : (version3 as unknown as typeof version4);
+    const { url, room, token = '', sessionAwareness = true } = entry;
     this.#token = token;
     // As in an application, a page's documents share its socket.
     const websocketProvider =
       sockets.get(url) ??
-      new library.HocuspocusProviderWebsocket({ url, WebSocketPolyfill, maxDelay: 1000 });
+      new HocuspocusProviderWebsocket({ url, WebSocketPolyfill, maxDelay: 1000 });
     sockets.set(url, websocketProvider);
-    this.provider = new library.HocuspocusProvider({
+    this.provider = new HocuspocusProvider({
       ...{ websocketProvider, sessionAwareness, name: room, document: this.doc },
       token: () => this.#token,
       onStatus: this.onStatus,
@@ -152,7 +150,7 @@ class HocuspocusEditor extends Editor {
 
 const CUSTOM = 100;
 const CONNECTING = { status: 'connecting' };
-const sockets = new Map<string, version4.HocuspocusProviderWebsocket>();
+const sockets = new Map<string, HocuspocusProviderWebsocket>();
 
 async function socketClassOf({ kind, socket, user = 'ann' }: Entry): Promise<typeof WebSocket> {
   if (socket === 'plain') return WebSocket;

@@ -116,13 +116,9 @@ export class Office {
     return tab;
   }
 
-  /**
-   * Opens a document without waiting for it. With Hocuspocus 3, two tabs share only if their
-   * documents differ.
-   */
+  /** Opens a document without waiting for it. */
   async begin(name: string, { tab, ...options }: Partial<Entry> & { tab?: Tab } = {}) {
-    const room = this.server.kind === 'hocuspocus-3' ? name : 'doc';
-    const entry = { ...this.#common, url: this.server.url, room, name, ...options };
+    const entry = { ...this.#common, url: this.server.url, room: 'doc', name, ...options };
     await this.server.document(entry.room);
     return this.#enter(tab ?? (await this.newTab()), entry);
   }

@@ -207,12 +207,14 @@ describe('y-websocket tabs that unload', () => {
   );
 });
 
-describe('hocuspocus', () => {
-  const start = setUpOffices('hocuspocus-3');
+describe('hocuspocus without sessionAwareness', () => {
+  const start = setUpOffices('hocuspocus');
+  const inRoom = (room: string) => ({ room, sessionAwareness: false });
 
   it('Y35: a tab whose token has expired before a failover stops reporting synced', async () => {
     const office = await start('tabs');
-    const [first, second] = [await office.open('first'), await office.open('second')];
+    const first = await office.open('first', inRoom('doc'));
+    const second = await office.open('second', inRoom('other'));
     office.server.judge = () => 'deny';
     await office.forget(first).close();
     await second.until({ isSaved: false, closeCodes: [1006] });
@@ -221,17 +223,17 @@ describe('hocuspocus', () => {
 
   it('Y35, Y38: a socket that is in use closes before it becomes a plain one', async () => {
     const office = await start('tabs');
-    await office.open('first', { room: 'doc' });
-    const other = await office.open('second', { room: 'other', token: 'old' });
+    await office.open('first', inRoom('doc'));
+    const other = await office.open('second', { ...inRoom('other'), token: 'old' });
     office.server.judge = ({ token }) => (token === 'old' ? 'deny' : 'write');
-    await office.open('second', { room: 'doc', tab: other.tab });
+    await office.open('second', { ...inRoom('doc'), tab: other.tab });
     await other.until({ isSaved: false, closeCodes: [1006] });
   });
 
   it('Y34, Y38: a second tab on one document gets a plain socket, and disturbs nobody', async () => {
     const office = await start('tabs');
-    const first = await office.open('first', { room: 'doc' });
-    const second = await office.open('second', { room: 'doc' });
+    const first = await office.open('first', inRoom('doc'));
+    const second = await office.open('second', inRoom('doc'));
     await second.write('a');
     await office.settle();
     await office.untilSockets(2);

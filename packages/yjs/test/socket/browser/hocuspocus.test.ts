@@ -1,3 +1,3 @@
 import { describeStories } from './stories.ts';
 
-describeStories('hocuspocus-4', 'plain');
+describeStories('hocuspocus', 'tabs');

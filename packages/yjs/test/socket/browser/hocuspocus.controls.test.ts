@@ -1,3 +1,3 @@
 import { describeStories } from './stories.ts';
 
-describeStories('hocuspocus-3', 'plain');
+describeStories('hocuspocus', 'plain');

@@ -10,7 +10,7 @@ import { SyncServer } from '../servers.ts';
 import { setUpOffices } from './office.ts';
 
 describe('five tabs', () => {
-  const start = setUpOffices('hocuspocus-4');
+  const start = setUpOffices('hocuspocus');
 
   it('Y34: need one socket for four documents', async () => {
     const office = await start('tabs');
@@ -25,7 +25,7 @@ describe('React', () => {
   const openTab = setUpChromium(new URL('react-app.ts', import.meta.url));
 
   it("Y30: the guide's snippet and Hocuspocus's hooks survive a failover", async () => {
-    const server = await SyncServer.start('hocuspocus-4');
+    const server = await SyncServer.start('hocuspocus');
     onTestFinished(() => server.close());
     const text = (await server.document('board')).getText('text');
     const source = readSnippet('docs/guide/yjs.md', 'HocuspocusProviderWebsocket')

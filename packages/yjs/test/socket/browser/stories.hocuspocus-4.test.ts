@@ -1,3 +1,0 @@
-import { describeStories } from './stories.ts';
-
-describeStories('hocuspocus-4', 'tabs');
