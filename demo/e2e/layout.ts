@@ -8,7 +8,7 @@ export async function expectToFitPhone(page: Page): Promise<void> {
   await page.setViewportSize({ width: 320, height: 640 });
   for (const fontSize of ['100%', '200%']) {
     await page.evaluate((size) => (document.documentElement.style.fontSize = size), fontSize);
-    await expect.poll(() => page.evaluate(listMisfits, FINGER), { timeout: 5000 }).toEqual([]);
+    await expect.poll(() => page.evaluate(listMisfits, FINGER)).toEqual([]);
   }
   await page.evaluate(() => (document.documentElement.style.fontSize = ''));
 }

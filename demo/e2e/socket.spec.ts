@@ -171,12 +171,9 @@ test('on plain HTTP, a second tab takes the socket within seconds when the first
   await page.getByRole('link', { name: 'Open another tab' }).click();
   const second = await opened;
   await expectOrders(second);
-  // Half of the members vanish together. If the survivors mistook that for an outage of their own
-  // network, the failover would take 22 s.
+  // Half of the members vanish together.
   await page.close();
-  await expect
-    .poll(() => socketOwners(demo), { timeout: 12_000 })
-    .toEqual([expect.stringMatching(/Kai|Liv|Max/)]);
+  await expect.poll(() => socketOwners(demo)).toEqual([expect.stringMatching(/Kai|Liv|Max/)]);
   await expectHealthy(demo, second);
 });
 

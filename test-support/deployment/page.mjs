@@ -4,11 +4,7 @@ const PURCHASE_INTERVAL_MS = 250;
 const purchases = [];
 let timer;
 
-async function buy() {
-  const startMs = performance.now();
-  await globalThis.room.actions.buy(crypto.randomUUID());
-  return performance.now() - startMs;
-}
+const buy = () => globalThis.room.actions.buy(crypto.randomUUID());
 
 Object.assign(globalThis, {
   statuses: new Set(),
@@ -34,10 +30,10 @@ Object.assign(globalThis, {
   startBuying() {
     timer = setInterval(() => purchases.push(buy()), PURCHASE_INTERVAL_MS);
   },
-  /** Makes a last purchase, waits for all of them, and returns the longest wait in milliseconds. */
+  /** Makes a last purchase, and waits for all of them. */
   async stopBuying() {
     purchases.push(buy());
     clearInterval(timer);
-    return Math.max(...(await Promise.all(purchases.splice(0))));
+    await Promise.all(purchases.splice(0));
   },
 });

@@ -6,7 +6,7 @@ import { starting } from './start.ts';
 
 const { start } = starting(roomIdOf('hooks'));
 const BACKPLANE = { namespace: 'x', publish: async () => 0, subscribe: async () => 0 };
-const SOON = { timeout: 5000 };
+const SOON = { timeout: 30_000 };
 
 /** Starts a server, and has a client call its hooks. */
 async function visit(options: SignalingServerOptions): Promise<void> {

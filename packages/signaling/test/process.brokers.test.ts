@@ -289,15 +289,14 @@ test('S22: neither a closed client nor a closed server keeps a process alive', L
          client.close();
          await server.close();
          console.log('closed');
+         // This fires only if something else keeps the process alive, as a leaked timer does for 10 s.
+         setTimeout(() => process.exit(1), 5000).unref();
        });
      });`,
   );
   const { exited, waitForOutput } = run(file);
   await waitForOutput(/closed/);
-  const start = performance.now();
   expect(await exited).toBe(0);
-  // A leaked timer would take at least 10 s.
-  expect(performance.now() - start).toBeLessThan(5_000);
 });
 
 test('S31: the command rejects bad settings without repeating a credential', BUSY, async () => {

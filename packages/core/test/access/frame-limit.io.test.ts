@@ -78,9 +78,7 @@ test.each([
 ])('D7e: the server stops reading from a client that keeps sending after %s', async (_, start) => {
   const { stream, write } = await connect();
   write(start + frame('8a').repeat(500_000));
-  await expect
-    .poll(() => stream.bytesRead > 1e6 && stream.isPaused(), { timeout: 5000 })
-    .toBe(true);
+  await expect.poll(() => stream.bytesRead > 1e6 && stream.isPaused()).toBe(true);
   expect(stream.bytesRead).toBeLessThan(2e6);
 });
 
@@ -91,7 +89,7 @@ test("D7e: a proxy's pings are all answered, even if a stall delays five minutes
   for (const stalls of [1, 2, 3]) {
     clock.mockReturnValue(stalls * 300_000);
     write(frame('89', 8).repeat(300));
-    await expect.poll(() => onPong.mock.calls.length, { timeout: 5000 }).toBe(stalls * 300);
+    await expect.poll(() => onPong.mock.calls.length).toBe(stalls * 300);
   }
   expect(onFlood).not.toHaveBeenCalled();
 });

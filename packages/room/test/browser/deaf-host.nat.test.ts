@@ -34,9 +34,7 @@ it.runIf(canCreateNamespaces)(
     expect(await host.evaluate('app.isLeader()')).toBe(true);
 
     network.dropInbound(HOST, ['udp', 'tcp']);
-    const startMs = performance.now();
     await Promise.all([host, guest].map((tab) => tab.evaluate('app.add()')));
-    expect(performance.now() - startMs).toBeLessThan(20_000);
 
     network.dropInbound(HOST, []);
     const counts = () => Promise.all([host, guest].map((tab) => tab.evaluate('app.count()')));

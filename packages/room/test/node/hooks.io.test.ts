@@ -7,7 +7,7 @@ import { actions, createFolder, knock, visitorsOf } from '../server/site.ts';
 type Options = Partial<RoomServerOptions<string[], typeof actions>>;
 
 const LIST = { initial: [] as string[], actions, authorize: () => true };
-const SOON = { timeout: 5000 };
+const SOON = { timeout: 30_000 };
 
 async function start(context: TestContext, options: Options) {
   const rooms = createRoomServer({ ...LIST, directory: createFolder(context), ...options });

@@ -235,6 +235,15 @@ describe.each(SEEDS)('a room whose losses signaling notices (seed %i)', (seed) =
     });
   });
 
+  it.each([
+    ['host', 'p0', 'p1'],
+    ['guest', 'p1', 'p0'],
+  ])('R11a: of two devices commits within 2 s of the crash of its %s', async (_, lost, other) => {
+    const sim = await roomOf(seed, people(2));
+    kill(sim, lost);
+    expect(await msToCommit(sim, [other])).toBeLessThan(2000);
+  });
+
   describe.each([2, 3])('of %i devices', (count) => {
     const reloaders = { 'the host': ['p0'], 'a guest': ['p1'], everybody: people(count) };
     const cases = Object.entries(reloaders).flatMap(([who, devices]) =>

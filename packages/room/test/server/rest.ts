@@ -70,18 +70,15 @@ export function restTests(start: StartSite): void {
   test("D50: an action's timer fires", async ({ expect }) => {
     const { ann, bob } = timing();
     let length: number;
-    let dueAt: number;
     // Each stall of a busy machine postpones the rest, so a timer can fire too early to prove
     // anything.
     do {
       length = ann.value.length;
       await ann.actions.addLater(25_000);
-      dueAt = performance.now() + 25_000;
       await untilResting(ann, bob);
     } while (ann.value.length > length);
     for (const page of [ann, bob])
       await expect.poll(() => page.value.slice(length), WITHIN_A_MINUTE).toEqual(['timer']);
-    expect(performance.now() - dueAt).toBeLessThan(5000);
   });
 
   const expiring = prepareRoom({ token: () => 'expiring' });

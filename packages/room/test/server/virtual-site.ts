@@ -10,7 +10,10 @@ import { roomAt } from '../../src/transport/room-protocol.ts';
 
 const DEFINITION = { initial: {}, actions: {} };
 
-/** A token is the time at which its permission expires. The seed decides all jitter and ids. */
+/**
+ * A token is the time at which its permission expires, or `throw` to make the server's check throw.
+ * The seed decides all jitter and ids.
+ */
 export function startVirtualSite(seed: number, oneWayMs: number) {
   useVirtualTime(seed);
 
@@ -22,14 +25,20 @@ export function startVirtualSite(seed: number, oneWayMs: number) {
     isDeleted: async () => false,
     release: nothing,
   };
-  const authorize = ({ token }: { token: string }) => ({ expiresAt: Number(token) });
-  const options = { ...DEFINITION, authorize };
-  const supervisor = new RoomSupervisor(options as unknown as AnyOptions, async () => ownership);
+  function authorize({ token }: { token: string }) {
+    if (token === 'throw') throw new Error('The login service is down');
+    return { expiresAt: Number(token) };
+  }
+  const options = { ...DEFINITION, authorize, onError: () => undefined } as unknown as AnyOptions;
+  const startServer = () => new RoomSupervisor(options, async () => ownership);
+  let server: RoomSupervisor | undefined = startServer();
+  const sockets = new Set<ServerSocket>();
   const travel = (arrive: () => void) => void setTimeout(arrive, oneWayMs);
 
   class PageSocket extends EventTarget {
     readyState = 0;
     bufferedAmount = 0;
+    #server: RoomSupervisor | undefined;
     readonly #far: ServerSocket = {
       send: (message) => this.#emit('message', 1, { data: copyOf(message) }),
       close: (code, reason) => this.#emit('close', 3, { code, reason }),
@@ -39,19 +48,26 @@ export function startVirtualSite(seed: number, oneWayMs: number) {
       super();
       const upgrade = { headers: new Headers(), host: 'app.example', address: '192.0.2.1' };
       travel(() => {
+        this.#server = server;
+        if (!server) {
+          this.#far.close(1006, '');
+          return;
+        }
+
+        sockets.add(this.#far);
         this.#emit('open', 1, {});
-        supervisor.accept(this.#far, roomAt(url) as string, upgrade);
+        server.accept(this.#far, roomAt(url) as string, upgrade);
       });
     }
 
     send(message: unknown): void {
       const data = copyOf(message);
-      travel(() => supervisor.onMessage(this.#far, data));
+      travel(() => this.#server?.onMessage(this.#far, data));
     }
 
     close(code?: number): void {
       this.readyState = 3;
-      travel(() => supervisor.onClose(this.#far, code));
+      travel(() => this.#server?.onClose(this.#far, code));
     }
 
     #emit(type: string, readyState: number, fields: object): void {
@@ -64,9 +80,24 @@ export function startVirtualSite(seed: number, oneWayMs: number) {
   }
 
   return {
-    async visit(id: string, token: () => Promise<string>) {
+    WebSocket: PageSocket,
+
+    /** Drops every socket, and refuses new ones. */
+    kill(): void {
+      server = undefined;
+      for (const socket of sockets) socket.close(1006, '');
+    },
+
+    async deploy(): Promise<void> {
+      const closing = server?.close();
+      server = undefined;
+      await Promise.all([closing, vi.advanceTimersByTimeAsync(2000)]);
+      server = startServer();
+    },
+
+    async visit(id: string, token: () => Promise<string>, more = {}) {
       const address = { cluster: 'a', server: 'wss://app.example/rooms', WebSocket: PageSocket };
-      const joining = joinRoom({ ...DEFINITION, ...address, id, token, persist: false });
+      const joining = joinRoom({ ...DEFINITION, ...address, id, token, persist: false, ...more });
       await vi.advanceTimersByTimeAsync(100 + 20 * oneWayMs);
       const room = await joining;
       room.node.addEventListener('fault', () => undefined);

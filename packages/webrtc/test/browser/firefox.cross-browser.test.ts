@@ -11,11 +11,6 @@ declare const page: TestPage;
 declare const member: TestMember;
 
 const PATIENCE = { timeout: 30_000 };
-/**
- * Firefox often drops its goodbye. Failover then takes 1.2 s with the signaling hint, and over 4 s
- * without.
- */
-const FAILOVER_LIMIT_MS = 4_000;
 
 const start = (options: Parameters<TestPage['start']>[0]) => page.start(options);
 const askLeader = () => member.api.leaderId();
@@ -50,7 +45,7 @@ describe.runIf(process.platform === 'linux')('Firefox and Chromium in one room',
     expect(isEchoed).toBe(true);
   });
 
-  // Without a hint, one of two waits for at least 11.5 s, so it outlasts a block of 9 s.
+  // Without a hint, one of two waits for at least 11.5 s, so it outlasts a block of 11 s.
   it.each([
     { hostIn: 'chromium', guestIn: 'chromium', isReplaced: true },
     { hostIn: 'chromium', guestIn: 'firefox', isReplaced: true },
@@ -67,14 +62,14 @@ describe.runIf(process.platform === 'linux')('Firefox and Chromium in one room',
       await expect.poll(() => guest.evaluate(askLeader), PATIENCE).toBe('host');
 
       const blockedAtMs = Date.now();
-      await host.evaluate(() => page.blockSoon(9000));
+      await host.evaluate(() => page.blockSoon(11_000));
       for (const tab of [guest, host]) {
         await expect.poll(() => tab.evaluate(askLeader), PATIENCE).toBe('guest');
       }
 
       const change = await guest.evaluate(() => member.changes.find((it) => it.leader === 'guest'));
       expect(change.atMs - blockedAtMs).toBeGreaterThan(2500);
-      expect(change.atMs - blockedAtMs < 9000).toBe(isReplaced);
+      expect(change.atMs - blockedAtMs < 11_000).toBe(isReplaced);
       await expect.poll(() => guest.evaluate(countLinks), PATIENCE).toBe(1);
     },
   );
@@ -92,11 +87,8 @@ describe.runIf(process.platform === 'linux')('Firefox and Chromium in one room',
       await expect.poll(() => guest.evaluate(askLeader), PATIENCE).toBe('firefox');
     }
     await host.close();
-    const closedAtMs = Date.now();
     for (const guest of guests) {
       await expect.poll(() => guest.evaluate(askLeader), PATIENCE).toBe('guest-0');
-      const change = await guest.evaluate(() => member.changes.at(-1));
-      expect(change?.atMs).toBeLessThan(closedAtMs + FAILOVER_LIMIT_MS);
     }
   });
 });

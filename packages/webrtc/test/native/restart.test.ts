@@ -19,7 +19,7 @@ test('S30: a node that starts just after the server has returned follows the exi
   const random = vi.spyOn(Math, 'random').mockReturnValue(0.5);
   onTestFinished(() => random.mockRestore());
   await room.stopServer();
-  await vi.waitUntil(() => sockets[1]?.readyState === 3);
+  await vi.waitUntil(() => sockets[1]?.readyState === 3, 30_000);
   random.mockRestore();
   await room.startServer();
   const newcomer = await enter(room, 'newcomer');
@@ -37,7 +37,10 @@ test('S30b: a node that starts while the leader is reconnecting follows it', asy
   const random = vi.spyOn(Math, 'random').mockReturnValue(0.999);
   onTestFinished(() => random.mockRestore());
   sockets[0]?.terminate();
-  await vi.waitUntil(() => sockets[0]?.readyState === 3 && room.server.metrics().away === 1);
+  await vi.waitUntil(
+    () => sockets[0]?.readyState === 3 && room.server.metrics().away === 1,
+    30_000,
+  );
   random.mockRestore();
 
   const newcomer = await enter(room, 'newcomer');

@@ -34,10 +34,24 @@ const JOB = `
   async function checkMail({ sleep }) {
     report('start');
     await sleep(600_000).finally(() => report('stop'));
+  }
+  function reportRefusals(transport) {
+    const start = transport.start.bind(transport);
+    transport.start = (handler, options) => {
+      const hint = handler.hint.bind(handler);
+      handler.hint = (key, kind) => {
+        if (kind === 'refused') console.log(JSON.stringify({ type: kind }));
+        hint(key, kind);
+      };
+      start(handler, options);
+    };
   }`;
 
 function overWebSockets(runtime: Runtime): string {
-  const code = readSnippet(GUIDE, 'PEERS');
+  const code = readSnippet(GUIDE, 'PEERS').replace(
+    /^const transport .*/m,
+    '$& reportRefusals(transport);',
+  );
   if (runtime === 'node') return code;
   const server = readSnippet(GUIDE, runtime === 'deno' ? 'Deno.serve' : 'Bun.serve');
   return code.replace(/^import .*'ws';/m, '').replace(/^new WebSocketServer.*/m, server);
@@ -105,6 +119,7 @@ async function deploy(
     });
   }
   const runs: { runtime: Runtime; from: number; to: number }[] = [];
+  const sawRefusal = new Set<Runtime>();
   const replicas = {} as Record<Runtime, { child: ChildProcess; pid?: number; members?: number }>;
   const endRun = (runtime: Runtime, at: number) => {
     for (const run of runs) if (run.runtime === runtime) run.to = Math.min(run.to, at);
@@ -131,6 +146,7 @@ async function deploy(
       const { type, at, ...status } = JSON.parse(line);
       Object.assign(replicas[runtime], status);
       if (type === 'start') runs.push({ runtime, from: at, to: Infinity });
+      if (type === 'refused') sawRefusal.add(runtime);
       if (type === 'stop') endRun(runtime, at);
     });
   }
@@ -142,6 +158,7 @@ async function deploy(
   }
   return {
     runs,
+    sawRefusal,
     proxies,
     start,
     stop,
@@ -154,7 +171,7 @@ test.concurrent.for(Object.entries(PROGRAMS))(
   { timeout: 180_000 },
   async ([name, program], context) => {
     const { expect } = context;
-    const { runs, start, stop, sizes } = await deploy(program, context);
+    const { runs, sawRefusal, start, stop, sizes } = await deploy(program, context);
     const running = () => runs.filter(({ to }) => to === Infinity);
     const settle = () =>
       expect.poll(() => [running().length, ...sizes()], WITHIN).toEqual([1, 3, 3, 3]);
@@ -174,13 +191,8 @@ test.concurrent.for(Object.entries(PROGRAMS))(
     const gaps = runs.slice(1).map(({ from }, index) => from - (runs[index]?.to ?? NaN));
     expect(gaps.length).toBeGreaterThanOrEqual(4);
     expect(Math.min(...gaps)).toBeGreaterThanOrEqual(0);
-    // Each runtime has taken over once. Without the refused redial, that needs over 4 s (W8h).
-    if (name === 'websocket()') expect(Math.max(...gaps.slice(0, 3))).toBeLessThan(3500);
-    console.log(
-      name,
-      gaps,
-      runs.map((r) => r.runtime),
-    );
+    // Each runtime words a refused redial differently. One that missed it would wait 4 s (W8h).
+    if (name === 'websocket()') expect([...sawRefusal].sort()).toEqual(RUNTIMES.toSorted());
   },
 );
 

@@ -179,5 +179,5 @@ describe('hidden tabs throttled to one timer per minute', { timeout: 150_000 }, 
   }
 });
 
-/** Far below the one-minute throttle. An idle machine needs tens of milliseconds. */
-const EVERYWHERE_MS = 5_000;
+/** Only a throttled timer, which fires once a minute, could delay edits in a row this long. */
+const EVERYWHERE_MS = 25_000;

@@ -18,7 +18,7 @@ describe.skipIf(REPLAY)('a job under random faults', { timeout: TIMEOUT_MS }, ()
 
   it.each(MODES)('J4, J9: so does one of mixed versions (%s)', async (mode) => {
     const problems: string[] = [];
-    for (const seed of seeds(PROFILE_COUNT))
+    for (const seed of seeds(PROFILE_COUNT, { isTable: true }))
       problems.push(...(await runSchedule(mode, seed, { versionCount: 3 })).problems);
     expect(problems).toEqual([]);
   });

@@ -65,7 +65,7 @@ describe('WebSocket links', () => {
         ?.channel('chat')
         .addEventListener('message', ({ from, data }) => resolve([from.id, ...data]));
     });
-    await vi.waitUntil(() => ada?.channel('chat').send('bob', Uint8Array.of(7)) === 'sent');
+    await vi.waitUntil(() => ada?.channel('chat').send('bob', Uint8Array.of(7)) === 'sent', WITHIN);
     expect(await heard).toEqual(['ada', 7]);
   });
 
@@ -210,7 +210,7 @@ describe('WebSocket links', () => {
 
   it('W8: sockets wait for the node to start and are closed once it leaves', async () => {
     const dialer = start(endpoint.dialer(), 'ada');
-    await vi.waitUntil(() => endpoint.sockets.length === 1);
+    await vi.waitUntil(() => endpoint.sockets.length === 1, WITHIN);
     start(endpoint.listener, 'edge');
     await dialer.until('a link', () => dialer.links.length === 1, 5000);
     await endpoint.listener.close();

@@ -13,18 +13,9 @@ export function setUpChromiumHomes({ needsVisibility = false } = {}) {
 async function launch(needsVisibility: boolean): Promise<Browser<Tab>> {
   const chromium = await launchChromium({ throttleAfterS: 600, needsVisibility });
   const first = await chromium.open('about:blank');
-  const tabs: Tab[] = [];
   return {
-    async open(url) {
-      const tab = await chromium.open(url, first);
-      tabs.push(tab);
-      return tab;
-    },
-    async closeTabs() {
-      const open = tabs.splice(0).filter(({ page }) => !page.isClosed());
-      for (const tab of open) tab.resume();
-      await Promise.all(open.map((tab) => tab.close()));
-    },
+    open: (url) => chromium.open(url, first),
+    closeTabs: () => chromium.closeTabsBeside(first),
     close: () => chromium.close(),
   };
 }

@@ -36,7 +36,7 @@ describe.skipIf(REPLAY)('services and state under random faults', { timeout: TIM
   it.each(ENGINES)('L2, L3, L4, L5, L6, L7, L9, H6: every guarantee holds (%s)', async (engine) => {
     const failures: string[] = [];
     const uncovered = new Set(REQUIRED_COVERAGE);
-    for (const seed of seeds(COMBINATIONS)) {
+    for (const seed of seeds(COMBINATIONS, { isTable: true })) {
       const plan = planFor(engine, seed);
       const history = await runSchedule(plan);
       failures.push(...report(plan, history));

@@ -98,12 +98,16 @@ const STORIES: { title: string; story: Story; hasWatchdog?: boolean; cases: stri
 
 describe('each tab shows what a connection of its own would', () => {
   for (const { title, story, hasWatchdog, cases } of STORIES) {
-    it.each(seeds(CURSORS.length))(`${title} (seed %i)`, { timeout: TIMEOUT_MS }, (seed) => {
-      // Odd and even seeds simulate different browsers, so each batch shifts the cursors by one.
-      const batch = Math.ceil(seed / CURSORS.length);
-      const cursors = CURSORS[(seed + batch) % CURSORS.length] as Cursors;
-      const world = new World(cursors, { seed, hasWatchdog: hasWatchdog ?? seed % 5 < 2 });
-      return play(world, story, cases);
-    });
+    it.each(seeds(CURSORS.length, { isTable: true }))(
+      `${title} (seed %i)`,
+      { timeout: TIMEOUT_MS },
+      (seed) => {
+        // Odd and even seeds simulate different browsers, so each batch shifts the cursors by one.
+        const batch = Math.ceil(seed / CURSORS.length);
+        const cursors = CURSORS[(seed + batch) % CURSORS.length] as Cursors;
+        const world = new World(cursors, { seed, hasWatchdog: hasWatchdog ?? seed % 5 < 2 });
+        return play(world, story, cases);
+      },
+    );
   }
 });

@@ -79,13 +79,13 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
       expectedFaults = ['fault leader-stalled'];
       const { one, two, three, epoch } = await cluster.openThree();
       expect(await one.evaluate(() => page.write())).toBe(`admitted ${epoch}`);
-      const beganMs = performance.timeOrigin + performance.now();
       const hanging = one.evaluate((ms) => page.hang(ms), HANG_MS);
       const next = await cluster.ledAbove(epoch, ['two', 'three']);
-      const begin = cluster.log(next.id).find(({ event }) => event === 'begin');
-      expect((begin?.atMs ?? 0) - beganMs).toBeLessThan(REPLACED_MS);
       expect(await hanging).toBe(false);
       expect(await cluster.led(next.id)).toBe(next.epoch);
+      const timeOf = (id: string, type: string) =>
+        cluster.log(id).find(({ event }) => event === type).atMs;
+      expect(timeOf(next.id, 'begin')).toBeLessThan(timeOf('one', 'hung'));
       // The term's signal aborts before any other event fires.
       const events = cluster.log('one').map(({ event }) => event);
       expect(events.slice(events.indexOf('hung')).slice(0, 2)).toEqual(['hung', 'end']);
@@ -218,6 +218,5 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
   },
 );
 
-const HANG_MS = 6_000;
-/** Failover takes 3 to 3.5 s in the tabs benchmark. The rest is margin for a busy machine. */
-const REPLACED_MS = 6_000;
+/** Several times as long as a failover. Only Chromium could block until the test releases it. */
+const HANG_MS = 12_000;
