@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { createSecret } from '@doyen/webrtc';
 import { chromium } from 'playwright-core';
 import { WebSocketServer } from 'ws';
-import { headlessOptions } from '../test-support/browsers/chromium-options.mjs';
+import { FEWER_PROCESSES, headlessOptions } from '../test-support/browsers/chromium-options.mjs';
 import { chromium as chromiumProgram } from '../test-support/browsers/programs.mjs';
 import { provide } from '../test-support/programs/program.mjs';
 import { createServers } from './connect/servers.mjs';
@@ -52,9 +52,10 @@ export async function run({ isSmoke }) {
  */
 export function launchWithoutMdns() {
   const options = headlessOptions();
-  const args = options.args.map((flag) =>
-    flag.replace('--disable-features=', '$&WebRtcHideLocalIpsWithMdns,'),
-  );
+  // A user's browser has a process for its network.
+  const args = options.args
+    .filter((flag) => !FEWER_PROCESSES.includes(flag))
+    .map((flag) => flag.replace('--disable-features=', '$&WebRtcHideLocalIpsWithMdns,'));
   return chromium.launch({ ...options, args });
 }
 

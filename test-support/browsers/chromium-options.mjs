@@ -44,6 +44,17 @@ const FLAGS = [
 ];
 
 /**
+ * Runs the GPU and network services in the browser's process. That makes two processes fewer to
+ * start, and to pass each request through. Tabs keep their own. Chromium honors only the last
+ * `--enable-features` flag, so this repeats what Playwright enables.
+ */
+export const FEWER_PROCESSES = [
+  '--disable-software-rasterizer',
+  '--in-process-gpu',
+  '--enable-features=CDPScreenshotNewSurface,NetworkServiceInProcess2',
+];
+
+/**
  * Returns launch options for the Chromium that `npm test` found, falling back to Debian's or
  * Playwright's.
  *
@@ -59,12 +70,13 @@ export function chromiumOptions(...flags) {
 }
 
 /**
- * Like `chromiumOptions()`, but prefers the headless shell, which uses half the CPU time per tab.
+ * Like `chromiumOptions()`, but with {@link FEWER_PROCESSES}, and in the headless shell if there is
+ * one, which uses half the CPU time per tab.
  *
  * @param {string[]} flags Additional command-line flags.
  */
 export function headlessOptions(...flags) {
-  const options = chromiumOptions(...flags);
+  const options = chromiumOptions(...FEWER_PROCESSES, ...flags);
   const shell = path.join(path.dirname(options.executablePath), 'chromium-headless-shell');
   return existsSync(shell) ? { ...options, executablePath: shell } : options;
 }

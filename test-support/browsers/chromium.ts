@@ -4,17 +4,11 @@ import { launchChromium, type Tab } from './lifecycle-chromium.ts';
 
 export async function launch(): Promise<TestBrowser<Tab>> {
   const chromium = await launchChromium({ throttleAfterS: 600 });
-  /** Later tabs open next to this one so that they share its profile. */
-  let first: Promise<Tab> | undefined;
+  /** Later tabs open next to this one. As in the other browsers, all tests share its profile. */
+  const first = await chromium.open('about:blank');
   return {
-    open: async (url) => {
-      first ??= chromium.open('about:blank');
-      return chromium.open(url, await first);
-    },
-    closeTabs: () => {
-      first = undefined;
-      return chromium.closeTabs();
-    },
+    open: (url) => chromium.open(url, first),
+    closeTabs: () => chromium.closeTabsBeside(first),
     close: () => chromium.close(),
     start: async ({ url, profile }) => {
       const killable = await launchKillable(profile);
