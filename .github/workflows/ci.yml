@@ -5,7 +5,7 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
-  # The nightly run searches many more random fault schedules, with new seeds every day.
+  # The nightly run adds the repeats, and searches many more random fault schedules with new seeds.
   schedule:
     - cron: "17 3 * * *"
 
@@ -66,11 +66,17 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - run: .ci/run ${{ matrix.name }}
+      # The nightly run and a release add the repeats.
+      - run: .ci/run ${{ matrix.name }} $REPEATS
         env:
-          DOYEN_SCHEDULES: ${{ github.event_name == 'schedule' && '32' || '1' }}
-          DOYEN_BATCH: ${{ needs.plan.outputs.batch || '0' }}
+          REPEATS: ${{ github.event_name != 'push' && github.event_name != 'pull_request' && '--repeats' || '' }}
           # Firefox refuses to run as root with the default HOME, which another user owns.
+          HOME: /root
+      - if: ${{ !cancelled() && github.event_name == 'schedule' }}
+        run: .ci/run ${{ matrix.name }}
+        env:
+          DOYEN_SCHEDULES: "32"
+          DOYEN_BATCH: ${{ needs.plan.outputs.batch }}
           HOME: /root
 
   # What a newcomer runs in a fresh clone.

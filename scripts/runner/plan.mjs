@@ -16,7 +16,7 @@ export const PACKAGES = readdirSync(path.join(root, 'packages'), { withFileTypes
 
 /**
  * @param {string[]} args
- * @returns {Selection}
+ * @returns {Selection & { repeats?: boolean, resume?: boolean }}
  */
 export function parseSelection(args) {
   const { values, positionals } = parseArgs({
@@ -24,6 +24,8 @@ export function parseSelection(args) {
     options: {
       all: { type: 'boolean' },
       extra: { type: 'boolean' },
+      repeats: { type: 'boolean' },
+      resume: { type: 'boolean' },
       except: { type: 'string', multiple: true },
     },
     allowPositionals: true,

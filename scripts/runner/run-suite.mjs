@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { command } from '../../test-support/programs/command.mjs';
 import { tool } from '../../test-support/programs/workspace.mjs';
+import { CpuMeter } from './cpu-meter.mjs';
 import { EXCERPT_LINES, playwrightTally, Tally, vitestTally } from './tally.mjs';
 
 /** How long an interrupted worker has to print its stack. */
@@ -35,6 +36,7 @@ export async function runSuite({ name, script, filters = [] }, options) {
     ? npm(script, report)
     : vitest(name, filters, report);
   let verdict = 'hung';
+  let meter;
   const { code, output, timedOut } = await command(file, args, {
     cwd,
     limitMs,
@@ -42,6 +44,9 @@ export async function runSuite({ name, script, filters = [] }, options) {
     shell,
     env: { ...env, DOYEN_WORKERS: workers },
     quiet: true,
+    onSpawn: (pid) => {
+      if (process.platform === 'linux') meter = new CpuMeter(pid);
+    },
     onLine: (line) => print(stripVTControlCharacters(line)),
     onTimeout: async () => {
       print('The suite has hung. If this machine is just slow, set DOYEN_PATIENCE=3.');
@@ -51,6 +56,7 @@ export async function runSuite({ name, script, filters = [] }, options) {
   });
 
   const tally = readTally(report);
+  tally.cpuMs = meter?.stop() ?? 0;
   removeScratch();
   process.off('exit', removeScratch);
 
@@ -73,9 +79,11 @@ function vitest(project, filters, report) {
     '--reporter=json',
     `--outputFile.json=${report}`,
   ];
+  const selection = [`--project=${project}`, ...filters];
+  if (process.env.DOYEN_REPEATS === '0') selection.push('--tagsFilter=!repeat');
   return {
     file: process.execPath,
-    args: [tool('vitest', 'vitest'), 'run', `--project=${project}`, ...reporters, ...filters],
+    args: [tool('vitest', 'vitest'), 'run', ...reporters, ...selection],
     env: { NO_COLOR: '1' },
     readTally: vitestTally,
   };

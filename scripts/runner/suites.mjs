@@ -27,6 +27,8 @@ import {
  * @property {boolean} [isRealTime] Its tests wait for real timers, sockets or browsers, so it must
  * not compete with simulations.
  * @property {boolean} [isRandomized] `DOYEN_SCHEDULES` multiplies its work.
+ * @property {boolean} [readsEverything] Any file can change its result, so `--resume` must not work
+ * out its inputs from its tests. That is assumed of every script.
  * @property {number} [workers] How many test files it runs at a time. Defaults to one.
  * @property {number} [cores] How many cores it needs, in steps of a half. Defaults to `workers`,
  * which is too many for tests that mostly wait.
@@ -60,8 +62,8 @@ export const SUITES = [
     workers: CORES,
   },
   { name: 'meta', tier: 'extra', workers: CORES, isRandomized: true },
-  { name: 'pack', folder: 'scripts/pack', programs: [chromium] },
-  { name: 'repository', folder: '{docs,scripts}/test' },
+  { name: 'pack', folder: 'scripts/pack', readsEverything: true, programs: [chromium] },
+  { name: 'repository', folder: '{docs,scripts}/test', readsEverything: true },
   { name: 'fuzz', folder: '**/fuzz', isRandomized: true },
   { name: 'yjs-sim', isRandomized: true },
   { name: 'model-check' },

@@ -15,9 +15,20 @@ export class Tally {
   errors = [];
   /** @type {{ file: string, durationMs: number }[]} */
   files = [];
+  /** @type {string[]} The titles of the repeats that were left to the nightly run. */
+  repeats = [];
+  /** @type {Set<string>} The rules that the titles of the other tests cite. */
+  rules = new Set();
+  /** 0 where it cannot be measured. */
+  cpuMs = 0;
 
   get isEmpty() {
-    return this.passed + this.failed.length + this.skipped.length === 0;
+    return this.passed + this.failed.length + this.skipped.length + this.repeats.length === 0;
+  }
+
+  /** The rules that only repeats cite, which have therefore lost their test in this run. */
+  get untestedRules() {
+    return [...new Set(this.repeats.flatMap(rulesOf)).difference(this.rules)];
   }
 
   fail(name, error = '') {
@@ -32,7 +43,15 @@ export class Tally {
     this.skipped.push(...other.skipped);
     this.errors.push(...other.errors);
     this.files.push(...other.files);
+    this.repeats.push(...other.repeats);
+    this.rules = this.rules.union(other.rules);
+    this.cpuMs += other.cpuMs;
   }
+}
+
+/** `E3, E4a: elects` cites E3 and E4a. */
+function rulesOf(title) {
+  return /^[A-Z]\d[\w, ]*:/.exec(title)?.[0].match(/\w+/g) ?? [];
 }
 
 /** Formats the last line of a test run, which `.ci/run` parses. */
@@ -46,7 +65,14 @@ export function vitestTally(file) {
   for (const result of read(file)?.testResults ?? []) {
     const { name, status, message, assertionResults, startTime, endTime } = result;
     tally.files.push({ file: name, durationMs: endTime - startTime });
-    for (const { fullName, status: verdict, failureMessages } of assertionResults) {
+    for (const { title, fullName, tags, status: verdict, failureMessages } of assertionResults) {
+      const isLeftOut = verdict === 'skipped' && process.env.DOYEN_REPEATS === '0';
+      if (isLeftOut && tags?.includes('repeat')) {
+        tally.repeats.push(title);
+        continue;
+      }
+
+      for (const rule of rulesOf(title)) tally.rules.add(rule);
       if (verdict === 'passed') tally.passed += 1;
       else if (verdict === 'failed') tally.fail(fullName, failureMessages?.[0]);
       else if (verdict === 'pending') tally.fail(`${fullName}: did not finish, in ${name}`);

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { playwrightTally, summaryLine, Tally, vitestTally } from '../runner/tally.mjs';
 
 const scratch = mkdtempSync(path.join(tmpdir(), 'doyen-tally-'));
@@ -27,13 +27,29 @@ describe('test totals', () => {
         { name: 'x', status: 'failed', message: '', assertionResults, startTime: 5, endTime: 12 },
       ],
     });
-    expect(vitestTally(file)).toEqual({
+    expect(vitestTally(file)).toMatchObject({
       passed: 1,
       failed: ['b', 'e: did not finish, in x'],
       skipped: ['c', 'd'],
       errors: ['b\n  Wrong\n  at b.ts'],
       files: [{ file: 'x', durationMs: 7 }],
     });
+  });
+
+  test('counts a repeat that was left out as neither passed nor skipped, and checks its rule', () => {
+    const repeat = { status: 'skipped', tags: ['repeat'] };
+    const assertionResults = [
+      { title: 'E3, E4a: elects', status: 'passed', tags: [] },
+      { title: 'E4a: elects on Bun', fullName: 'a', ...repeat },
+      { title: 'E3, E5: resigns on Bun', fullName: 'b', ...repeat },
+    ];
+    const file = report({ testResults: [{ name: 'x', status: 'passed', assertionResults }] });
+    onTestFinished(() => void vi.unstubAllEnvs());
+
+    vi.stubEnv('DOYEN_REPEATS', '0');
+    expect(vitestTally(file)).toMatchObject({ passed: 1, skipped: [], untestedRules: ['E5'] });
+    vi.stubEnv('DOYEN_REPEATS', '1');
+    expect(vitestTally(file)).toMatchObject({ passed: 1, skipped: ['a', 'b'], repeats: [] });
   });
 
   test('counts a file that vitest could not load as a failure', () => {
@@ -51,7 +67,7 @@ describe('test totals', () => {
       errors: [{ message: 'no server' }],
       suites: [{ title: 'f.ts', specs: [spec('a', 'expected')], suites: [inner] }],
     });
-    expect(playwrightTally(file)).toEqual({
+    expect(playwrightTally(file)).toMatchObject({
       passed: 1,
       failed: ['no server', 'f.ts › group › b (flaky)'],
       skipped: ['f.ts › group › c'],

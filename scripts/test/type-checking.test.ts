@@ -8,6 +8,7 @@ const PROJECTS = [
   'tsconfig.source.json',
   'demo/tsconfig.json',
   'docs/tsconfig.json',
+  'scripts/tsconfig.json',
   'examples/tsconfig.js.json',
   'examples/tsconfig.workers.json',
 ];

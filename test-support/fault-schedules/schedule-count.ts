@@ -10,8 +10,16 @@ if (!Number.isInteger(BATCH) || BATCH < 0 || BATCH > 10_000_000)
     `DOYEN_BATCH must be an integer from 0 to 10000000, got ${process.env['DOYEN_BATCH']}.`,
   );
 
-/** Returns this run's seeds for a test that has `perBatch` of them in each batch. */
-export function seeds(perBatch: number, { minCount = 0 } = {}): number[] {
-  const length = Math.max(minCount, perBatch * SCHEDULES);
+/** The gate leaves the second half of batch 0 to `npm test -- --repeats`. */
+const IS_GATE = process.env['DOYEN_REPEATS'] === '0' && BATCH === 0 && SCHEDULES === 1;
+
+/**
+ * Returns this run's seeds for a test that has `perBatch` of them in each batch.
+ *
+ * @param options - With `isTable`, each seed stands for another case, so the gate runs them all.
+ */
+export function seeds(perBatch: number, { minCount = 0, isTable = false } = {}): number[] {
+  const count = Math.max(minCount, perBatch * SCHEDULES);
+  const length = IS_GATE && !isTable ? Math.ceil(count / 2) : count;
   return Array.from({ length }, (_, index) => BATCH * perBatch + index + 1);
 }

@@ -20,13 +20,14 @@ const hasProcessGroups = process.platform !== 'win32';
  * @param {Record<string, string | undefined>} [options.env]
  * @param {boolean} [options.shell] Runs it through a shell, without escaping the arguments.
  * @param {boolean} [options.quiet] Captures the output instead of printing it.
+ * @param {(pid: number) => void} [options.onSpawn]
  * @param {(line: string) => void} [options.onLine] Receives each captured line.
  * @param {() => Promise<void>} [options.onTimeout] Runs after a timeout, while the program is still
  * alive.
  * @returns {Promise<{ code: number, output: string, timedOut: boolean }>}
  */
 export function command(file, args, options = {}) {
-  const { limitMs, maxSilenceMs, cwd, env, shell, quiet, onLine, onTimeout } = options;
+  const { limitMs, maxSilenceMs, cwd, env, shell, quiet, onSpawn, onLine, onTimeout } = options;
   // With a shell, Node prints a deprecation warning for separate arguments.
   const child = spawn(shell ? [file, ...args].join(' ') : file, shell ? [] : args, {
     cwd,
@@ -36,6 +37,7 @@ export function command(file, args, options = {}) {
     shell,
   });
   const killGroup = superviseGroup(child);
+  if (child.pid !== undefined) onSpawn?.(child.pid);
 
   let output = '';
   for (const input of quiet ? [child.stdout, child.stderr] : []) {
