@@ -110,7 +110,7 @@ test('without SharedWorker, a frozen tab gives up the server', async ({ page, co
   await expectOrders(socket);
 });
 
-test('Election shows a split brain, and heals it', async ({ page }) => {
+test('Election shows a split brain, and heals it', { tag: '@repeat' }, async ({ page }) => {
   await page.goto('./');
   await page.getByRole('link', { name: 'an election' }).click();
 
@@ -156,7 +156,7 @@ test('Board outlives its host, and offers no invitation', async ({ page }) => {
   await expect(host.locator('.sheet header')).toContainText('5 cards');
 });
 
-test('Poker outlives its host', async ({ page }) => {
+test('Poker outlives its host', { tag: '@repeat' }, async ({ page }) => {
   await page.goto('demo/poker.html');
   await expect(page.getByText('This tab is the host')).toBeVisible();
   await takeSeat(page, 'Ada');
@@ -170,7 +170,7 @@ test('Poker outlives its host', async ({ page }) => {
   await expect(guest.getByRole('timer')).toBeVisible();
 });
 
-test('Editor loses no text through both of its faults', async ({ page }) => {
+test('Editor loses no text through both of its faults', { tag: '@repeat' }, async ({ page }) => {
   await page.goto('demo/editor.html');
   await typeAndSync(page, 'one');
 

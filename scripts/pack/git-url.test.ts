@@ -1,4 +1,5 @@
 // Installs the working tree from a git URL, with each major version of npm.
+
 import { spawn } from 'node:child_process';
 import {
   cpSync,
@@ -18,6 +19,7 @@ import { createServer } from 'vite';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { command, superviseGroup } from '../../test-support/programs/command.mjs';
 import { tool } from '../../test-support/programs/workspace.mjs';
+import { REPEAT } from '../../test-support/repeats.ts';
 import { readSnippet } from '../../test-support/snippet.mjs';
 import { files, root } from '../../test-support/source.ts';
 import { readManifest } from '../release/manifest.mjs';
@@ -48,7 +50,10 @@ const repository = path.join(scratch, 'doyen');
 beforeAll(() => createRepository(repository, [...files, '.gitignore', '.gitattributes']));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
-describe.each([NPM_11, NPM_12])('%s', (release) => {
+describe(NPM_12, () => describeInstallation(NPM_12));
+describe(NPM_11, REPEAT, () => describeInstallation(NPM_11));
+
+function describeInstallation(release: string): void {
   const project = path.join(scratch, release);
   const write = (file: string, text: string) => writeFileSync(path.join(project, file), text);
   const npm = (cwd: string, ...args: string[]) =>
@@ -224,7 +229,7 @@ describe.each([NPM_11, NPM_12])('%s', (release) => {
       expect(readManifest(path.join(app, 'node_modules/@doyen/core')).version).toBe(version);
     });
   });
-});
+}
 
 function urlOf(folder: string): string {
   return `git+${pathToFileURL(folder)}`;

@@ -1,4 +1,5 @@
 // Installs the tarballs from an application's vendor folder, with each package manager.
+
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -6,6 +7,7 @@ import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { command } from '../../test-support/programs/command.mjs';
 import { root, tool } from '../../test-support/programs/workspace.mjs';
+import { repeatIf } from '../../test-support/repeats.ts';
 import { Site } from '../../test-support/site.ts';
 import { instructionsFor } from '../release/instructions.mjs';
 import { readManifest } from '../release/manifest.mjs';
@@ -79,9 +81,10 @@ test('packing refuses a folder that is not an application', async () => {
   expect(code).toBe(1);
 });
 
-test.each(MANAGERS)(
-  "$name adds a room twice, and runs the README's job and the signaling command",
-  async ({ name, program: [file = '', ...args], exec }) => {
+for (const { name, program, exec } of MANAGERS) {
+  const title = `${name} adds a room twice, and runs the README's job and the signaling command`;
+  test(title, repeatIf(name !== 'npm'), async () => {
+    const [file = '', ...args] = program;
     const app = copyTemplate(name);
     const env = {
       NO_COLOR: '1',
@@ -107,8 +110,8 @@ test.each(MANAGERS)(
     });
     onTestFinished(() => site.close());
     await expectFailover(site.origin);
-  },
-);
+  });
+}
 
 function copyTemplate(name: string): string {
   const app = path.join(scratch, name);

@@ -24,21 +24,21 @@ export class DiskProfiles {
 
   /** Opens a new profile, which is deleted when it closes. */
   async newContext(options?: BrowserContextOptions): Promise<BrowserContext> {
+    const page = await this.newPage(options);
+    // Tests count a profile's tabs, so it starts without any, like one of Playwright's.
+    await page.close();
+    return page.context();
+  }
+
+  /** Opens a tab in a new profile. It is the one that Chromium starts with, which saves a process. */
+  async newPage(options?: BrowserContextOptions): Promise<Page> {
     const context = await chromium.launchPersistentContext('', {
       ...this.#launchOptions,
       ...options,
     });
     this.#contexts.add(context);
     context.on('close', () => this.#contexts.delete(context));
-
-    // Tests count a profile's tabs, so it starts without any, like one of Playwright's.
-    await Promise.all(context.pages().map((page) => page.close()));
-    return context;
-  }
-
-  /** Opens a tab in a new profile. */
-  async newPage(options?: BrowserContextOptions): Promise<Page> {
-    return (await this.newContext(options)).newPage();
+    return context.pages()[0] as Page;
   }
 
   /** Closes every profile. More can be opened afterward. */

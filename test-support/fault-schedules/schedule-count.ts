@@ -19,7 +19,12 @@ const IS_GATE = process.env['DOYEN_REPEATS'] === '0' && BATCH === 0 && SCHEDULES
  * @param options - With `isTable`, each seed stands for another case, so the gate runs them all.
  */
 export function seeds(perBatch: number, { minCount = 0, isTable = false } = {}): number[] {
-  const count = Math.max(minCount, perBatch * SCHEDULES);
-  const length = IS_GATE && !isTable ? Math.ceil(count / 2) : count;
-  return Array.from({ length }, (_, index) => BATCH * perBatch + index + 1);
+  const length = Math.max(minCount, perBatch * SCHEDULES);
+  const all = Array.from({ length }, (_, index) => BATCH * perBatch + index + 1);
+  return isTable ? all : halved(all);
+}
+
+/** Returns the first half of these seeds in the gate, and all of them otherwise. */
+export function halved(all: number[]): number[] {
+  return IS_GATE ? all.slice(0, Math.ceil(all.length / 2)) : all;
 }

@@ -41,7 +41,7 @@ export class Room {
 
   /** Opens a tab in `context`, or on a new device, and waits until it has the state. */
   async enter(context?: BrowserContext): Promise<Page> {
-    const page = await (context ?? (await this.#browser.newContext())).newPage();
+    const page = await (context ?? this.#browser).newPage();
     await page.exposeFunction('report', (entry: Report) => void this.#reports.push(entry));
     page.on('pageerror', ({ message }) =>
       this.#reports.push({ type: 'error', owner: '', message }),

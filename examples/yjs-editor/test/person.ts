@@ -11,12 +11,13 @@ export class Person {
   warningCount = 0;
 
   static async open(browser: DiskProfiles, url: string, name: string, { isReachable = true } = {}) {
-    const context = await browser.newContext({ viewport: { width: 400, height: 300 } });
+    const page = await browser.newPage({ viewport: { width: 400, height: 300 } });
+    const context = page.context();
     onTestFinished(() => context.close());
     await context.addInitScript((name) => localStorage.setItem('name', name), name);
     if (!isReachable) await context.addInitScript(blockWebRtc);
 
-    const person = new Person(await context.newPage());
+    const person = new Person(page);
     await person.page.goto(url);
     return person;
   }

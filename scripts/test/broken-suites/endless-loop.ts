@@ -7,5 +7,6 @@ test('never ends', async () => {
 });
 
 function spinForever(): void {
-  for (;;);
+  // The pauses only spare the other tests' CPU time. The event loop never gets a turn.
+  for (;;) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
 }

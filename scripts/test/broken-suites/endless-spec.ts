@@ -1,5 +1,5 @@
 import { test } from '@playwright/test';
 
 test('never ends in Playwright', () => {
-  for (;;);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
 });

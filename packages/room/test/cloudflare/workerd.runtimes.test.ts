@@ -1,25 +1,30 @@
 import path from 'node:path';
 import { expect, test } from 'vitest';
 import { startWorkerd } from '../../../../test-support/programs/workerd.mjs';
+import { REPEAT } from '../../../../test-support/repeats.ts';
 import { createFolder } from '../server/site.ts';
 import { describeServer } from '../server/suite.ts';
 
 const source = { entryPoints: [path.join(import.meta.dirname, 'worker.js')] };
 const worker = { source, objects: { ROOMS: 'Room' }, print: () => undefined };
 
-describeServer('a Durable Object', async (folder) => async (port, vars) => {
-  const workerd = await startWorkerd({ ...worker, folder, vars, ...(port && { port }) });
-  return {
-    port: workerd.port,
-    kill: () => workerd.kill(),
-    stop: () => workerd.kill(),
-    async ask(...request) {
-      const headers = { connection: 'close' };
-      const options = { method: 'POST', body: JSON.stringify(request), headers };
-      return (await fetch(`http://127.0.0.1:${workerd.port}/control`, options)).json();
-    },
-  };
-});
+describeServer(
+  'a Durable Object',
+  async (folder) => async (port, vars) => {
+    const workerd = await startWorkerd({ ...worker, folder, vars, ...(port && { port }) });
+    return {
+      port: workerd.port,
+      kill: () => workerd.kill(),
+      stop: () => workerd.kill(),
+      async ask(...request) {
+        const headers = { connection: 'close' };
+        const options = { method: 'POST', body: JSON.stringify(request), headers };
+        return (await fetch(`http://127.0.0.1:${workerd.port}/control`, options)).json();
+      },
+    };
+  },
+  REPEAT,
+);
 
 test('D2a: a Worker with an invalid definition does not start', async (context) => {
   const output: string[] = [];

@@ -1,6 +1,8 @@
 // The part of a room server's tests that depends on its storage. Node runs the others in a folder.
+
 import { afterAll, describe } from 'vitest';
 import { startPostgres } from '../../../../test-support/brokers/postgres.mjs';
+import { REPEAT } from '../../../../test-support/repeats.ts';
 import { prepareProgram } from '../node/process.ts';
 import { emptyRoomTests } from '../server/empty-rooms.ts';
 import { endingAccessTests } from '../server/ending-access.ts';
@@ -22,7 +24,9 @@ describe('a room on Node, in PostgreSQL', () => {
     instanceRestTests(platform);
   });
   storageTests((context) => startSite(platform, context));
-  emptyRoomTests((context) => startSite(platform, context));
   endingAccessTests((context) => startSite(platform, context));
   fullRoomTest((context) => startSite(platform, context));
+  describe('that is empty', REPEAT, () =>
+    emptyRoomTests((context) => startSite(platform, context)),
+  );
 });

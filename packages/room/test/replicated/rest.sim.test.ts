@@ -5,11 +5,12 @@ import { SERVER_ID } from '@doyen/core/internal';
 import { service } from '@doyen/core/service';
 import type { Simulation } from '@doyen/core/testing';
 import { describe, expect, it, vi } from 'vitest';
+import { halved } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { eventsOf, termOf } from '../../../../test-support/simulated-cluster.ts';
 import { type NamedRoomOptions, usedRoom } from './named-room.ts';
 import { drive } from './room.ts';
 
-const SEEDS = [1, 2, 3, 4, 5];
+const SEEDS = halved([1, 2, 3, 4, 5]);
 
 interface Options extends NamedRoomOptions {
   readonly roundTripMs?: number;

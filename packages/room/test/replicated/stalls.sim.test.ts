@@ -1,11 +1,12 @@
 import { highestId, quorum } from '@doyen/core';
 import { type SimulateOptions, type Simulation, simulate } from '@doyen/core/testing';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { halved } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { enableRedelivery } from './redelivery.ts';
 import { drive, listOn } from './room.ts';
 import { healTo, leaderOf, MiB, range, watchRollbacks } from './story.ts';
 
-const SEEDS = [1, 2];
+const SEEDS = halved([1, 2]);
 
 // `joinRoom()` uses `combine()`, whose delivery probes are one more thing that a deaf member keeps
 // sending.

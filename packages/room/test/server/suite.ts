@@ -1,5 +1,5 @@
 // What a room's server must do on every platform.
-import { describe, vi } from 'vitest';
+import { describe, type TestOptions, vi } from 'vitest';
 import { admissionTests } from './admission.ts';
 import { applicationTests } from './application.ts';
 import { emptyRoomTests } from './empty-rooms.ts';
@@ -12,7 +12,12 @@ import { roomTests } from './rooms.ts';
 import { type Platform, type StartSite, startSite } from './site.ts';
 import { storageTests } from './storage.ts';
 
-export function describeServer(name: string, platform: Platform): void {
+/** @param sharedCode - Options for the tests of code that is the same on every platform. */
+export function describeServer(
+  name: string,
+  platform: Platform,
+  sharedCode: TestOptions = {},
+): void {
   const start: StartSite = (context) => startSite(platform, context);
   // Most of these tests only wait for one of the server's timeouts.
   vi.setConfig({ maxConcurrency: 8 });
@@ -24,10 +29,13 @@ export function describeServer(name: string, platform: Platform): void {
     storageTests(start);
     emptyRoomTests(start);
     endingAccessTests(start);
-    forgeryTests(start);
     admissionTests(start);
     loadTests(start);
     fullRoomTest(start);
+  });
+
+  describe(`forgeries on ${name}`, sharedCode, () => {
+    forgeryTests(start);
   });
 
   describe(`a room that has rested on ${name}`, { concurrent: true, timeout: 180_000 }, () => {

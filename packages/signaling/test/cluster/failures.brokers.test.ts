@@ -1,4 +1,5 @@
 import { describe, expect, type TestContext, test, vi } from 'vitest';
+import { repeatIf } from '../../../../test-support/repeats.ts';
 import { roomIdOf } from '../../src/index.ts';
 import type { SignalingClient } from '../../src/internal.ts';
 import { hasConverged } from '../converged.ts';
@@ -56,16 +57,20 @@ describe.concurrent.each(['redis', 'ioredis', 'nats'] as const)('with the %s cli
     await deployment.agreed();
   });
 
-  test.concurrent('S14: namespaces on the same broker are isolated', async (context) => {
-    const deployment = await deploy(context, client, 1);
-    const [ours] = deployment.instances as [Instance];
-    const theirs = await deployment.add('another');
-    const clients = twoAtEach(deployment, 'same name');
-    await until(() => clients.every(({ peers }) => peers.size === 1), CONVERGE_MS);
-    for (const instance of [ours, theirs])
-      expect(await instance.readiness()).toMatchObject({ code: 200, instances: 1 });
-    expect(clients.map(({ peers }) => peers.size)).toEqual([1, 1, 1, 1]);
-  });
+  test.concurrent(
+    'S14: namespaces on the same broker are isolated',
+    repeatIf(client === 'ioredis'),
+    async (context) => {
+      const deployment = await deploy(context, client, 1);
+      const [ours] = deployment.instances as [Instance];
+      const theirs = await deployment.add('another');
+      const clients = twoAtEach(deployment, 'same name');
+      await until(() => clients.every(({ peers }) => peers.size === 1), CONVERGE_MS);
+      for (const instance of [ours, theirs])
+        expect(await instance.readiness()).toMatchObject({ code: 200, instances: 1 });
+      expect(clients.map(({ peers }) => peers.size)).toEqual([1, 1, 1, 1]);
+    },
+  );
 });
 
 test.concurrent('S5, S6: rooms and clients fail over when an instance crashes', async (context) => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { halved } from '../../../../../test-support/fault-schedules/schedule-count.ts';
 import { state } from '../../../src/features/service/state.ts';
 import { highestId, oldestNode, type Term } from '../../../src/index.ts';
 import { type SimulateOptions, simulate } from '../../../src/testing/simulator/simulate.ts';
@@ -83,7 +84,7 @@ describe.each([
   });
 });
 
-describe.each([1, 2, 3])('seed %i', (seed) => {
+describe.each(halved([1, 2, 3]))('seed %i', (seed) => {
   it.each([false, true])(
     'E20: values that a disconnected host had queued are dropped (resigned: %s)',
     async (hasResigned) => {

@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import { halved } from '../../../../../test-support/fault-schedules/schedule-count.ts';
 import { endpointOf } from '../../../src/features/service/endpoint.ts';
 import { simulateFeed, upTo } from './simulated-feed.ts';
 
@@ -23,7 +24,7 @@ function block(sim: Feed['sim'], id: string): () => void {
   };
 }
 
-describe.each([1, 2, 3, 4, 5])('under steady traffic (seed %i)', (seed) => {
+describe.each(halved([1, 2, 3, 4, 5]))('under steady traffic (seed %i)', (seed) => {
   it.each<[string, (feed: Feed & { follower: string }) => unknown]>([
     ['its connection drops', ({ context }) => context().fail(new Error('Dropped'))],
     ['it leaves', ({ sim, leader }) => sim.leave(leader())],

@@ -10,6 +10,7 @@ import {
   EVENTUALLY,
 } from '../../../../../test-support/browsers/chromium-fixture.ts';
 import * as firefox from '../../../../../test-support/browsers/firefox.ts';
+import { repeatIf } from '../../../../../test-support/repeats.ts';
 import { bundleApp, Site } from '../../../../../test-support/site.ts';
 import type { CopiesPage, Report, RoomOptions } from './page.ts';
 
@@ -88,28 +89,32 @@ describe.runIf(process.platform === 'linux')('saved copies', { timeout: 120_000 
   });
 
   describe.each(NAMES)('in %s', (name) => {
-    it('R26: forget() and persist: false leave no database, and a sibling carries on', async () => {
-      const tab = await browsers[name].open(site.origin);
-      const sibling = await browsers[name].open(site.origin);
-      await join(sibling, { cluster });
-      await join(tab, { cluster });
-      await add(tab, 'a');
-      await expect.poll(() => valueIn(sibling), EVENTUALLY).toEqual(['a']);
-      await tab.evaluate(() => page.forget());
-      await add(sibling, 'b');
-      expect(await faultsIn(tab)).toEqual([]);
-      await tab.close();
-      expect(await reload(sibling, { cluster })).toEqual(['a', 'b']);
-      await sibling.evaluate(() => page.forget());
-      expect(await databasesIn(sibling)).toEqual([]);
+    it(
+      'R26: forget() and persist: false leave no database, and a sibling carries on',
+      repeatIf(name !== 'Chromium'),
+      async () => {
+        const tab = await browsers[name].open(site.origin);
+        const sibling = await browsers[name].open(site.origin);
+        await join(sibling, { cluster });
+        await join(tab, { cluster });
+        await add(tab, 'a');
+        await expect.poll(() => valueIn(sibling), EVENTUALLY).toEqual(['a']);
+        await tab.evaluate(() => page.forget());
+        await add(sibling, 'b');
+        expect(await faultsIn(tab)).toEqual([]);
+        await tab.close();
+        expect(await reload(sibling, { cluster })).toEqual(['a', 'b']);
+        await sibling.evaluate(() => page.forget());
+        expect(await databasesIn(sibling)).toEqual([]);
 
-      expect(await reload(sibling, { cluster })).toEqual([]);
-      await add(sibling, 'c');
-      expect(await reload(sibling, { cluster, persist: false })).toEqual([]);
-      await add(sibling, 'd');
-      await expect.poll(() => databasesIn(sibling), EVENTUALLY).toEqual([]);
-      expect(await faultsIn(sibling)).toEqual([]);
-    });
+        expect(await reload(sibling, { cluster })).toEqual([]);
+        await add(sibling, 'c');
+        expect(await reload(sibling, { cluster, persist: false })).toEqual([]);
+        await add(sibling, 'd');
+        await expect.poll(() => databasesIn(sibling), EVENTUALLY).toEqual([]);
+        expect(await faultsIn(sibling)).toEqual([]);
+      },
+    );
 
     it('R26a: after forgetAll(), only a room that is opened later saves', async () => {
       const logout = await browsers[name].open(site.origin);
@@ -124,23 +129,27 @@ describe.runIf(process.platform === 'linux')('saved copies', { timeout: 120_000 
       expect(await reload(tab, { cluster })).toEqual(['c']);
     });
 
-    it('R21: loses nothing when the browser is killed under load', async () => {
-      const profile = await mkdtemp(path.join(tmpdir(), 'doyen-profile-'));
-      onTestFinished(() => rm(profile, { recursive: true, force: true, maxRetries: 5 }));
-      const run = async (role: string, isDone: () => boolean) => {
-        const browser = await browsers[name].start({ url: `${site.origin}/#${role}`, profile });
-        try {
-          await expect.poll(isDone, { timeout: 60_000 }).toBe(true);
-        } finally {
-          await browser.kill();
-        }
-      };
-      const read = () => reports.find((report) => 'read' in report)?.read;
-      await run('writer', () => reports.length >= 50);
-      await run('reader', () => read() !== undefined);
-      const added = reports.flatMap((report) => ('added' in report ? report.added : []));
-      expect(read()?.slice(0, added.length)).toEqual(added);
-    });
+    it(
+      'R21: loses nothing when the browser is killed under load',
+      repeatIf(name !== 'Chromium'),
+      async () => {
+        const profile = await mkdtemp(path.join(tmpdir(), 'doyen-profile-'));
+        onTestFinished(() => rm(profile, { recursive: true, force: true, maxRetries: 5 }));
+        const run = async (role: string, isDone: () => boolean) => {
+          const browser = await browsers[name].start({ url: `${site.origin}/#${role}`, profile });
+          try {
+            await expect.poll(isDone, { timeout: 60_000 }).toBe(true);
+          } finally {
+            await browser.kill();
+          }
+        };
+        const read = () => reports.find((report) => 'read' in report)?.read;
+        await run('writer', () => reports.length >= 50);
+        await run('reader', () => read() !== undefined);
+        const added = reports.flatMap((report) => ('added' in report ? report.added : []));
+        expect(read()?.slice(0, added.length)).toEqual(added);
+      },
+    );
   });
 
   it('R27, R28: rooms with different secrets stay apart, and unused ones expire', async () => {

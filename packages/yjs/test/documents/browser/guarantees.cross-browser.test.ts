@@ -1,6 +1,7 @@
 import { describe } from 'vitest';
 import * as firefox from '../../../../../test-support/browsers/firefox.ts';
 import * as webkit from '../../../../../test-support/browsers/webkit.ts';
+import { REPEAT } from '../../../../../test-support/repeats.ts';
 import { itStores, itSyncs } from './guarantees.ts';
 import { setUpHomes } from './home.ts';
 
@@ -12,6 +13,7 @@ const BROWSERS = [
 
 describe.runIf(process.platform === 'linux').each(BROWSERS)('$name', ({ launch, kind }) => {
   const start = setUpHomes(launch);
-  itSyncs(() => start(kind));
+  // Browsers differ in how they store, and not in how a provider syncs.
+  describe('syncs', REPEAT, () => itSyncs(() => start(kind)));
   itStores(() => start(kind));
 });

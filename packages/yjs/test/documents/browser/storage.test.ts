@@ -1,6 +1,8 @@
 // A disk that is full or wiped, and a user who has a lot on it.
+
 import { describe, expect, it } from 'vitest';
 import type { Tab } from '../../../../../test-support/browsers/lifecycle-chromium.ts';
+import { repeatIf } from '../../../../../test-support/repeats.ts';
 import { setUpChromiumHomes } from './chromium.ts';
 import { eventually, expectToStay, type Home, IDLE, untilStored } from './home.ts';
 import { randomWord } from './words.ts';
@@ -192,36 +194,39 @@ describe('a user with a lot of data', { timeout: 180_000 }, () => {
     for (const name of edited) expect(await home.wordsOnServer(name)).toEqual(wordsOf(name));
   });
 
-  it.each(['y-websocket', 'hocuspocus'] as const)(
-    'Y71: uploads a document of 10 MB once on %s, and then only its edits',
-    async (kind) => {
-      const home = await start(kind);
-      const leader = await home.tabWith('book');
-      // On a slow machine, this much work could look like a hang, and a failover uploads again.
-      const tab = await home.patientTab();
-      await tab.open('book');
-      await eventually(() => tab.statusOf('book')).toBe('synced');
-      home.goOffline();
-      await eventually(() => tab.statusOf('book')).toBe('connecting');
-      await tab.type('book', 'preface');
-      const large = await tab.paste('book', 10_000_000);
-      await eventually(() => leader.words('book')).toEqual([large, 'preface']);
+  for (const kind of ['y-websocket', 'hocuspocus'] as const) {
+    it(
+      `Y71: uploads a document of 10 MB once on ${kind}, and then only its edits`,
+      repeatIf(kind === 'y-websocket'),
+      async () => {
+        const home = await start(kind);
+        const leader = await home.tabWith('book');
+        // On a slow machine, this much work could look like a hang, and a failover uploads again.
+        const tab = await home.patientTab();
+        await tab.open('book');
+        await eventually(() => tab.statusOf('book')).toBe('synced');
+        home.goOffline();
+        await eventually(() => tab.statusOf('book')).toBe('connecting');
+        await tab.type('book', 'preface');
+        const large = await tab.paste('book', 10_000_000);
+        await eventually(() => leader.words('book')).toEqual([large, 'preface']);
 
-      home.goOnline();
-      await eventually(tab.snapshot).toEqual(IDLE);
-      expect(await home.wordsOnServer('book')).toEqual([large, 'preface']);
-      expect(home.wire.countOf('preface')).toBe(1);
+        home.goOnline();
+        await eventually(tab.snapshot).toEqual(IDLE);
+        expect(await home.wordsOnServer('book')).toEqual([large, 'preface']);
+        expect(home.wire.countOf('preface')).toBe(1);
 
-      const { bytes } = home.server;
-      await home.release(leader).close();
-      await tab.type('book', 'sequel');
-      await eventually(() => tab.statusOf('book')).toBe('synced');
-      expect(await home.wordsOnServer('book')).toEqual([large, 'preface', 'sequel']);
-      expect(home.server.bytes - bytes).toBeLessThan(100_000);
+        const { bytes } = home.server;
+        await home.release(leader).close();
+        await tab.type('book', 'sequel');
+        await eventually(() => tab.statusOf('book')).toBe('synced');
+        expect(await home.wordsOnServer('book')).toEqual([large, 'preface', 'sequel']);
+        expect(home.server.bytes - bytes).toBeLessThan(100_000);
 
-      home.goOffline();
-      await home.release(tab).close();
-      expect(await (await home.tab()).open('book')).toEqual([large, 'preface', 'sequel']);
-    },
-  );
+        home.goOffline();
+        await home.release(tab).close();
+        expect(await (await home.tab()).open('book')).toEqual([large, 'preface', 'sequel']);
+      },
+    );
+  }
 });

@@ -1,6 +1,8 @@
 // A user types and leaves while the leader cannot pass the edits on. A plain socket is the control.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
+import { repeatIf } from '../../../../../test-support/repeats.ts';
 import type { ServerKind } from '../servers.ts';
 import type { app as pageApp } from './app.ts';
 import { EVENTUALLY, type Office } from './office.ts';
@@ -12,6 +14,8 @@ export function describeLastEdits(
   isShared: boolean,
   kind: ServerKind,
 ): void {
+  const onSecondServer = repeatIf(kind !== 'y-websocket');
+
   async function openTwo() {
     const office = await start();
     const [first, second] = [await office.open('first'), await office.open('second')];
@@ -75,6 +79,7 @@ export function describeLastEdits(
 
   it.each(['just', 'long'])(
     "Y44a: Ann's last edits are not sent with Bob's cookie, if the first tab has %s been silent",
+    onSecondServer,
     async (silence) => {
       const office = await start();
       const first = await office.open('first');
@@ -107,17 +112,21 @@ export function describeLastEdits(
     },
   );
 
-  it("Y44b: Ann's last edits arrive, although her page has a second account open", async () => {
-    const { office, first, second, saved } = await openTwo();
-    const other = await start();
-    const elsewhere = { tab: second.tab, room: 'other', user: 'bob', url: other.server.url };
-    await (await office.begin('bob', elsewhere)).until({ isSaved: true });
+  it(
+    "Y44b: Ann's last edits arrive, although her page has a second account open",
+    onSecondServer,
+    async () => {
+      const { office, first, second, saved } = await openTwo();
+      const other = await start();
+      const elsewhere = { tab: second.tab, room: 'other', user: 'bob', url: other.server.url };
+      await (await office.begin('bob', elsewhere)).until({ isSaved: true });
 
-    await first.tab.stop();
-    await second.run(typeAndLeave);
-    await expect.poll(saved, EVENTUALLY).toBe('ab');
-    first.tab.resume();
-  });
+      await first.tab.stop();
+      await second.run(typeAndLeave);
+      await expect.poll(saved, EVENTUALLY).toBe('ab');
+      first.tab.resume();
+    },
+  );
 
   it('Y44a: edits that the server has refused are not sent with the next login', async () => {
     const { office, second } = await openTwo();
@@ -133,21 +142,25 @@ export function describeLastEdits(
     expect((await office.server.document('refused')).getText('text').toString()).toBe('');
   });
 
-  it('Y45: while the first tab hangs, only a page with edits on their way prompts', async () => {
-    const { office, first, second } = await openTwo();
-    const reader = await office.open('reader', { tab: await office.newPatientTab() });
-    const author = await office.open('author', { tab: await office.newPatientTab() });
-    await second.tab.close();
-    await first.tab.stop();
+  it(
+    'Y45: while the first tab hangs, only a page with edits on their way prompts',
+    onSecondServer,
+    async () => {
+      const { office, first, second } = await openTwo();
+      const reader = await office.open('reader', { tab: await office.newPatientTab() });
+      const author = await office.open('author', { tab: await office.newPatientTab() });
+      await second.tab.close();
+      await first.tab.stop();
 
-    await author.tryToWrite('a');
-    await expect.poll(() => author.run(wouldPrompt), EVENTUALLY).toBe(isShared);
-    expect(await reader.run(wouldPrompt)).toBe(false);
+      await author.tryToWrite('a');
+      await expect.poll(() => author.run(wouldPrompt), EVENTUALLY).toBe(isShared);
+      expect(await reader.run(wouldPrompt)).toBe(false);
 
-    first.tab.resume();
-    await expect.poll(() => author.run(wouldPrompt), EVENTUALLY).toBe(false);
-    await (await office.colleague(author)).until({ letters: 'a' });
-  });
+      first.tab.resume();
+      await expect.poll(() => author.run(wouldPrompt), EVENTUALLY).toBe(false);
+      await (await office.colleague(author)).until({ letters: 'a' });
+    },
+  );
 }
 
 /** Runs in the page. */

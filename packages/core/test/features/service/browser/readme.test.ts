@@ -6,6 +6,7 @@ import {
   setUpChromium,
   setUpSignaling,
 } from '../../../../../../test-support/browsers/chromium-fixture.ts';
+import { repeatIf } from '../../../../../../test-support/repeats.ts';
 import { readSnippet } from '../../../../../../test-support/snippet.mjs';
 import type { DoyenNode } from '../../../../src/index.ts';
 import type { App } from './readme-app.ts';
@@ -70,29 +71,37 @@ describe.each(['tabs', 'WebRTC with latency'])('the services guide over %s', (pl
     return tab;
   }
 
-  it('L1: both members call the same counter', async () => {
+  it('L1: both members call the same counter', repeatIf(platform !== 'tabs'), async () => {
     const snippet = readSnippet(GUIDE, "service(node, 'counter'");
     const [first, second] = [await open('a'), await open('b')];
     expect(await run(first, snippet)).toEqual([1]);
     expect(await run(second, snippet)).toEqual([2]);
   });
 
-  it('L3, L7: both members insert a row and stream the changes', async () => {
-    const snippet = withNode(awaitStream(readSnippet(GUIDE, 'insertOnce')));
-    const [first, second] = [await open('a'), await open('b')];
-    expect(await run(first, snippet)).toEqual([{ id: 7 }]);
-    expect(await run(second, snippet)).toEqual([{ id: 7 }, { id: 7 }]);
-  });
+  it(
+    'L3, L7: both members insert a row and stream the changes',
+    repeatIf(platform !== 'tabs'),
+    async () => {
+      const snippet = withNode(awaitStream(readSnippet(GUIDE, 'insertOnce')));
+      const [first, second] = [await open('a'), await open('b')];
+      expect(await run(first, snippet)).toEqual([{ id: 7 }]);
+      expect(await run(second, snippet)).toEqual([{ id: 7 }, { id: 7 }]);
+    },
+  );
 
-  it('L13: both members commit a transaction on the leader', async () => {
-    const snippet = withNode(readSnippet(GUIDE, "service(node, 'bank'"));
-    const [first, second] = [await open('a'), await open('b')];
-    for (const tab of [first, second]) await run(tab, snippet);
-    const once = ['committed 2', 'rolled back 0'];
-    await expect
-      .poll(() => first.evaluate(() => app.output), EVENTUALLY)
-      .toEqual([...once, ...once]);
-  });
+  it(
+    'L13: both members commit a transaction on the leader',
+    repeatIf(platform !== 'tabs'),
+    async () => {
+      const snippet = withNode(readSnippet(GUIDE, "service(node, 'bank'"));
+      const [first, second] = [await open('a'), await open('b')];
+      for (const tab of [first, second]) await run(tab, snippet);
+      const once = ['committed 2', 'rolled back 0'];
+      await expect
+        .poll(() => first.evaluate(() => app.output), EVENTUALLY)
+        .toEqual([...once, ...once]);
+    },
+  );
 
   it('L12: a stream resumes from its cursor when the leader leaves', async () => {
     const define = withNode(`globalThis.log = service(node, 'log', () => ({

@@ -10,6 +10,7 @@ import type { TestBrowser, TestTab } from '../../../../../../test-support/browse
 import * as chromium from '../../../../../../test-support/browsers/chromium.ts';
 import * as firefox from '../../../../../../test-support/browsers/firefox.ts';
 import type { Tab } from '../../../../../../test-support/browsers/lifecycle-chromium.ts';
+import { repeatIf } from '../../../../../../test-support/repeats.ts';
 import { readSnippet } from '../../../../../../test-support/snippet.mjs';
 import { withResolvers } from '../../../../src/base/promise.ts';
 import type { Shared } from '../../../../src/features/shared/index.ts';
@@ -202,39 +203,54 @@ describe.runIf(process.platform === 'linux').each([
     await expect.poll(() => sockets.size, EVENTUALLY).toBe(0);
   });
 
-  it('H13: disconnects when the last tab that needs the resource closes', async () => {
-    const { first, open, expectTerms, sockets } = await start();
-    await expectTerms('tab', 'worker');
-    // This tab keeps the worker alive.
-    await (await open()).evaluate(() => logOut.onclick());
-    await first.close();
-    await expect.poll(() => sockets.size, EVENTUALLY).toBe(0);
-  });
+  it(
+    'H13: disconnects when the last tab that needs the resource closes',
+    repeatIf(name !== 'Chromium'),
+    async () => {
+      const { first, open, expectTerms, sockets } = await start();
+      await expectTerms('tab', 'worker');
+      // This tab keeps the worker alive.
+      await (await open()).evaluate(() => logOut.onclick());
+      await first.close();
+      await expect.poll(() => sockets.size, EVENTUALLY).toBe(0);
+    },
+  );
 
-  it('H13a: a tab replaces a hung worker, and keeps leading when that recovers', async () => {
-    const { first, expectTerms, sockets, hangGate } = await start();
-    await expectTerms('tab', 'worker');
-    await expectEcho(first);
-    await runInWorker(first, "x = new XMLHttpRequest(); x.open('GET', '/hang', false); x.send();");
-    await expectTerms('tab', 'worker', 'tab');
-    await expectEcho(first);
-    hangGate.resolve();
-    // The worker closes its socket when it recovers.
-    await expect.poll(() => sockets.size, EVENTUALLY).toBe(1);
-    await expectEcho(first);
-    expect(await view(first)).toMatchObject({ isLeader: true });
-    await expectTerms('tab', 'worker', 'tab');
-  });
+  it(
+    'H13a: a tab replaces a hung worker, and keeps leading when that recovers',
+    repeatIf(name !== 'Chromium'),
+    async () => {
+      const { first, expectTerms, sockets, hangGate } = await start();
+      await expectTerms('tab', 'worker');
+      await expectEcho(first);
+      await runInWorker(
+        first,
+        "x = new XMLHttpRequest(); x.open('GET', '/hang', false); x.send();",
+      );
+      await expectTerms('tab', 'worker', 'tab');
+      await expectEcho(first);
+      hangGate.resolve();
+      // The worker closes its socket when it recovers.
+      await expect.poll(() => sockets.size, EVENTUALLY).toBe(1);
+      await expectEcho(first);
+      expect(await view(first)).toMatchObject({ isLeader: true });
+      await expectTerms('tab', 'worker', 'tab');
+    },
+  );
 
-  it('H13a: a tab replaces a worker that ends, until a new page starts another', async () => {
-    const { url, first, expectTerms } = await start();
-    await expectTerms('tab', 'worker');
-    await runInWorker(first, 'close()');
-    await expectTerms('tab', 'worker', 'tab');
-    await expectEcho(first);
-    await browser.open(url);
-    await expectTerms('tab', 'worker', 'tab', 'worker');
-  });
+  it(
+    'H13a: a tab replaces a worker that ends, until a new page starts another',
+    repeatIf(name !== 'Chromium'),
+    async () => {
+      const { url, first, expectTerms } = await start();
+      await expectTerms('tab', 'worker');
+      await runInWorker(first, 'close()');
+      await expectTerms('tab', 'worker', 'tab');
+      await expectEcho(first);
+      await browser.open(url);
+      await expectTerms('tab', 'worker', 'tab', 'worker');
+    },
+  );
 
   it('H13a: an inWorker() resource works whether or not the worker can start one', async () => {
     const variant = { chat: IN_WORKER };

@@ -7,6 +7,7 @@ import type { TestBrowser, TestTab } from '../../../../../../test-support/browse
 import * as chromium from '../../../../../../test-support/browsers/chromium.ts';
 import * as firefox from '../../../../../../test-support/browsers/firefox.ts';
 import * as webkit from '../../../../../../test-support/browsers/webkit.ts';
+import { repeatIf } from '../../../../../../test-support/repeats.ts';
 import { Observer } from './observer.ts';
 import type { ListPage } from './page.ts';
 
@@ -42,35 +43,39 @@ describe.each(BROWSERS)(
       expect(results.filter(({ error }) => error)).toEqual([]);
     });
 
-    it('R15: loses nothing when leaders hang in mid-write, close and crash under load', async () => {
-      const tabs = new Map<string, TestTab>();
-      for (const id of ['a', 'b', 'c'])
-        tabs.set(id, await browser.open(observer.url(id, 'writer')));
-      await observer.untilProgress(...tabs.keys());
-
-      const hung = observer.leader;
-      await tabs
-        .get(hung)
-        ?.evaluate((ms) => void setTimeout(page.hangInNextWrite, 100, ms), spinMs);
-      await observer.untilHung();
-      // WebKit needs the page's main thread to commit, so there the others have to wait.
-      if (name === 'WebKit') await sleep(5000);
-      else await observer.untilProgress(...[...tabs.keys()].filter((id) => id !== hung));
-      expect(observer.all('resumed')).toEqual([]);
-      observer.release();
-      await observer.untilProgress(...tabs.keys());
-
-      // In WebKit a crash ends the driver's session, and its storage with it.
-      for (const fault of ['close', name === 'WebKit' ? 'close' : 'kill'] as const) {
-        const { leader } = observer;
-        await tabs.get(leader)?.[fault]();
-        expect(tabs.delete(leader)).toBe(true);
+    it(
+      'R15: loses nothing when leaders hang in mid-write, close and crash under load',
+      repeatIf(name === 'WebKit'),
+      async () => {
+        const tabs = new Map<string, TestTab>();
+        for (const id of ['a', 'b', 'c'])
+          tabs.set(id, await browser.open(observer.url(id, 'writer')));
         await observer.untilProgress(...tabs.keys());
-      }
-      for (const tab of tabs.values()) await tab.close();
-      await browser.open(observer.url('d', 'reader'));
-      await observer.expectNothingLostOrDoubled();
-    });
+
+        const hung = observer.leader;
+        await tabs
+          .get(hung)
+          ?.evaluate((ms) => void setTimeout(page.hangInNextWrite, 100, ms), spinMs);
+        await observer.untilHung();
+        // WebKit needs the page's main thread to commit, so there the others have to wait.
+        if (name === 'WebKit') await sleep(5000);
+        else await observer.untilProgress(...[...tabs.keys()].filter((id) => id !== hung));
+        expect(observer.all('resumed')).toEqual([]);
+        observer.release();
+        await observer.untilProgress(...tabs.keys());
+
+        // In WebKit a crash ends the driver's session, and its storage with it.
+        for (const fault of ['close', name === 'WebKit' ? 'close' : 'kill'] as const) {
+          const { leader } = observer;
+          await tabs.get(leader)?.[fault]();
+          expect(tabs.delete(leader)).toBe(true);
+          await observer.untilProgress(...tabs.keys());
+        }
+        for (const tab of tabs.values()) await tab.close();
+        await browser.open(observer.url('d', 'reader'));
+        await observer.expectNothingLostOrDoubled();
+      },
+    );
 
     it('R15: loses nothing when the browser is killed under load', async () => {
       const profile = await mkdtemp(path.join(tmpdir(), 'doyen-profile-'));

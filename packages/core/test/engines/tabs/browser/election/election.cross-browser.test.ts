@@ -6,6 +6,7 @@ import type { TestBrowser } from '../../../../../../../test-support/browsers/bro
 import * as chromium from '../../../../../../../test-support/browsers/chromium.ts';
 import * as firefox from '../../../../../../../test-support/browsers/firefox.ts';
 import * as webkit from '../../../../../../../test-support/browsers/webkit.ts';
+import { repeatIf } from '../../../../../../../test-support/repeats.ts';
 import { openSite, type Site } from '../../../../../../../test-support/site.ts';
 import { ElectionObserver } from './election-observer.ts';
 import type { ElectionPage, Report } from './page.ts';
@@ -54,15 +55,19 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
       expect(maxLeaders, timeline).toBe(1);
     });
 
-    it('B5: twelve tabs that join concurrently agree on one leader', async () => {
-      const ids = Array.from({ length: 12 }, (_, index) => `t${index}`);
-      const tabs = await Promise.all(ids.map((id) => browser.open(`${cluster.url(id)}&wait`)));
-      await Promise.all(tabs.map((tab) => tab.evaluate(() => page.enter())));
-      await cluster.until(() => cluster.ids.length === ids.length);
-      const leader = () => ids.find((id) => cluster.view(id)?.leader === id);
-      await cluster.until(() => leader() !== undefined);
-      await cluster.led(leader() ?? '');
-    });
+    it(
+      'B5: twelve tabs that join concurrently agree on one leader',
+      repeatIf(name !== 'Chromium'),
+      async () => {
+        const ids = Array.from({ length: 12 }, (_, index) => `t${index}`);
+        const tabs = await Promise.all(ids.map((id) => browser.open(`${cluster.url(id)}&wait`)));
+        await Promise.all(tabs.map((tab) => tab.evaluate(() => page.enter())));
+        await cluster.until(() => cluster.ids.length === ids.length);
+        const leader = () => ids.find((id) => cluster.view(id)?.leader === id);
+        await cluster.until(() => leader() !== undefined);
+        await cluster.led(leader() ?? '');
+      },
+    );
 
     it('B5, B8, E4: the next tab takes over when the leader closes or crashes', async () => {
       const { one, two, epoch } = await cluster.openThree();
@@ -95,28 +100,38 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
       await cluster.until(() => cluster.log('three').some(({ event }) => event === 'stale one'));
     });
 
-    it('E13: a leader can transfer leadership to a specific tab or resign', async () => {
-      const { one, three, epoch } = await cluster.openThree();
-      await one.evaluate(() => page.transfer('three'));
-      const second = await cluster.led('three');
-      expect(second).toBeGreaterThan(epoch);
-      await three.evaluate(() => page.resign());
-      await cluster.until(() => ['one', 'two'].includes(cluster.view('three')?.leader ?? ''));
-      expect(await cluster.led(cluster.view('three')?.leader ?? '')).toBeGreaterThan(second);
-    });
+    it(
+      'E13: a leader can transfer leadership to a specific tab or resign',
+      repeatIf(name !== 'Chromium'),
+      async () => {
+        const { one, three, epoch } = await cluster.openThree();
+        await one.evaluate(() => page.transfer('three'));
+        const second = await cluster.led('three');
+        expect(second).toBeGreaterThan(epoch);
+        await three.evaluate(() => page.resign());
+        await cluster.until(() => ['one', 'two'].includes(cluster.view('three')?.leader ?? ''));
+        expect(await cluster.led(cluster.view('three')?.leader ?? '')).toBeGreaterThan(second);
+      },
+    );
 
-    it('B1: direct messages and broadcasts reach their recipients in order', async () => {
-      const { one, two } = await cluster.openThree();
-      await one.evaluate(() => page.send(1, 'two'));
-      await one.evaluate(() => page.send(2));
-      await two.evaluate(() => page.send(3));
-      const heard = (id: string) =>
-        cluster.log(id).flatMap(({ event }) => (event.includes(': ') ? [event] : []));
-      await cluster.until(() => [...heard('one'), ...heard('two'), ...heard('three')].length === 5);
-      expect(heard('two')).toEqual(['one: 1', 'one: 2']);
-      expect(heard('three').toSorted()).toEqual(['one: 2', 'two: 3']);
-      expect(heard('one')).toEqual(['two: 3']);
-    });
+    it(
+      'B1: direct messages and broadcasts reach their recipients in order',
+      repeatIf(name !== 'Chromium'),
+      async () => {
+        const { one, two } = await cluster.openThree();
+        await one.evaluate(() => page.send(1, 'two'));
+        await one.evaluate(() => page.send(2));
+        await two.evaluate(() => page.send(3));
+        const heard = (id: string) =>
+          cluster.log(id).flatMap(({ event }) => (event.includes(': ') ? [event] : []));
+        await cluster.until(
+          () => [...heard('one'), ...heard('two'), ...heard('three')].length === 5,
+        );
+        expect(heard('two')).toEqual(['one: 1', 'one: 2']);
+        expect(heard('three').toSorted()).toEqual(['one: 2', 'two: 3']);
+        expect(heard('one')).toEqual(['two: 3']);
+      },
+    );
 
     it.each(['closes', 'navigates away'])(
       'B2d, B2e: a tab that %s can still send from its own listeners, and then leaves',
@@ -172,23 +187,27 @@ describe.runIf(process.platform === 'linux').each(BROWSERS)(
       await cluster.led(cluster.ids[0] ?? '');
     });
 
-    it('B4: a copy keeps a key that it took while the original had navigated away', async () => {
-      const enter = async () => page.enter({ id: await page.tabKey() });
-      const tab = await browser.open(`${cluster.url('')}&wait`);
-      await tab.evaluate(enter);
-      const key = await tab.evaluate(() => page.tabKey());
-      await cluster.led(key, [key]);
-      const stored = await tab.evaluate(() => ({ ...sessionStorage }));
-      await tab.navigate(`${site.origin}/`);
-      const copy = await browser.open(`${cluster.url('')}&wait`);
-      await copy.evaluate((values) => void Object.assign(sessionStorage, values), stored);
-      await copy.evaluate(enter);
-      expect(await copy.evaluate(() => page.tabKey())).toBe(key);
-      await tab.back();
-      expect(await tab.evaluate(() => page.tabKey())).not.toBe(key);
-      if (isCached) await expect.poll(() => tab.evaluate(() => page.state())).toBe('failed');
-      await expect.poll(() => copy.evaluate(() => page.state())).toBe('joined');
-    });
+    it(
+      'B4: a copy keeps a key that it took while the original had navigated away',
+      repeatIf(name !== 'Chromium'),
+      async () => {
+        const enter = async () => page.enter({ id: await page.tabKey() });
+        const tab = await browser.open(`${cluster.url('')}&wait`);
+        await tab.evaluate(enter);
+        const key = await tab.evaluate(() => page.tabKey());
+        await cluster.led(key, [key]);
+        const stored = await tab.evaluate(() => ({ ...sessionStorage }));
+        await tab.navigate(`${site.origin}/`);
+        const copy = await browser.open(`${cluster.url('')}&wait`);
+        await copy.evaluate((values) => void Object.assign(sessionStorage, values), stored);
+        await copy.evaluate(enter);
+        expect(await copy.evaluate(() => page.tabKey())).toBe(key);
+        await tab.back();
+        expect(await tab.evaluate(() => page.tabKey())).not.toBe(key);
+        if (isCached) await expect.poll(() => tab.evaluate(() => page.state())).toBe('failed');
+        await expect.poll(() => copy.evaluate(() => page.state())).toBe('joined');
+      },
+    );
 
     it('B5, E4: the epoch increases after the browser is killed and restarted', async () => {
       const profile = await mkdtemp(path.join(tmpdir(), 'doyen-profile-'));

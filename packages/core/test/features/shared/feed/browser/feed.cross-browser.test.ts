@@ -1,10 +1,12 @@
 // Runs the feed guide's first example in real tabs. Orders keep flowing throughout every test.
+
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { TestBrowser, TestTab } from '../../../../../../../test-support/browsers/browser.ts';
 import * as chromium from '../../../../../../../test-support/browsers/chromium.ts';
 import * as firefox from '../../../../../../../test-support/browsers/firefox.ts';
 import type { Tab } from '../../../../../../../test-support/browsers/lifecycle-chromium.ts';
+import { repeatIf } from '../../../../../../../test-support/repeats.ts';
 import { bundleApp } from '../../../../../../../test-support/site.ts';
 import { readSnippet } from '../../../../../../../test-support/snippet.mjs';
 import { OrderServer } from './order-server.ts';
@@ -63,15 +65,19 @@ describe.runIf(process.platform === 'linux').each([
     await browser.closeTabs();
   });
 
-  it('H21: tabs open, and then one leader closes and the next crashes', async () => {
-    const [first, others] = await pick('leader', await open(4));
-    await first.close();
-    await expectSettled(others);
+  it(
+    'H21: tabs open, and then one leader closes and the next crashes',
+    repeatIf(!isChromium),
+    async () => {
+      const [first, others] = await pick('leader', await open(4));
+      await first.close();
+      await expectSettled(others);
 
-    const [second, survivors] = await pick('leader', others);
-    await second.kill();
-    await expectSettled(survivors);
-  });
+      const [second, survivors] = await pick('leader', others);
+      await second.kill();
+      await expectSettled(survivors);
+    },
+  );
 
   // Firefox does not keep these pages in its back/forward cache (B2).
   const outcome = isChromium ? 'restored from the back/forward cache' : 'reloaded';
@@ -90,15 +96,19 @@ describe.runIf(process.platform === 'linux').each([
     }
   });
 
-  it('H21: every tab loads one new snapshot after site data is cleared', async () => {
-    const tabs = await open(3);
+  it(
+    'H21: every tab loads one new snapshot after site data is cleared',
+    repeatIf(!isChromium),
+    async () => {
+      const tabs = await open(3);
 
-    await tabs[0]?.evaluate(async () => void (await fetch('/logout')));
-    for (const tab of tabs) {
-      await expect.poll(() => tab.evaluate(() => record.lists.length), EVENTUALLY).toBe(2);
-    }
-    await expectSettled(tabs, [false, true]);
-  });
+      await tabs[0]?.evaluate(async () => void (await fetch('/logout')));
+      for (const tab of tabs) {
+        await expect.poll(() => tab.evaluate(() => record.lists.length), EVENTUALLY).toBe(2);
+      }
+      await expectSettled(tabs, [false, true]);
+    },
+  );
 
   // Firefox never freezes a tab, and the other cases do not depend on the browser.
   if (!isChromium) return;

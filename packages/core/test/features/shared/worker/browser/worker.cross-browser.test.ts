@@ -6,6 +6,7 @@ import * as chromium from '../../../../../../../test-support/browsers/chromium.t
 import * as firefox from '../../../../../../../test-support/browsers/firefox.ts';
 import type { Tab } from '../../../../../../../test-support/browsers/lifecycle-chromium.ts';
 import * as webkit from '../../../../../../../test-support/browsers/webkit.ts';
+import { repeatIf } from '../../../../../../../test-support/repeats.ts';
 import { bundleApp, Site } from '../../../../../../../test-support/site.ts';
 import type { WorkerPage } from './page.ts';
 
@@ -124,11 +125,15 @@ describe.runIf(process.platform === 'linux').each([
     expect(await caller.evaluate(() => page.db.api.previous())).toBe(7);
   });
 
-  it('H1: a cleanup function runs before its worker is terminated', async () => {
-    const tab = await open('cleanup');
-    await tab.evaluate(() => page.db.reopen({ force: true }));
-    await expect.poll(() => events, EVENTUALLY).toEqual(['cleaned']);
-  });
+  it(
+    'H1: a cleanup function runs before its worker is terminated',
+    repeatIf(name !== 'Chromium'),
+    async () => {
+      const tab = await open('cleanup');
+      await tab.evaluate(() => page.db.reopen({ force: true }));
+      await expect.poll(() => events, EVENTUALLY).toEqual(['cleaned']);
+    },
+  );
 
   it('H10: fail() sends what it can of an error that cannot be cloned', async () => {
     const tab = await open('response');
@@ -183,48 +188,60 @@ describe.runIf(process.platform === 'linux').each([
       expect(events).toEqual(['open']);
     });
 
-    it("H9a: opening a file that stays locked rejects with the browser's error", async () => {
-      const tab = await open('locked');
-      const outcome = await tab.evaluate(() => page.settle(page.db.api.openAgain()));
-      expect(outcome).toMatchObject({ name: 'NoModificationAllowedError' });
-    });
+    it(
+      "H9a: opening a file that stays locked rejects with the browser's error",
+      repeatIf(name !== 'Chromium'),
+      async () => {
+        const tab = await open('locked');
+        const outcome = await tab.evaluate(() => page.settle(page.db.api.openAgain()));
+        expect(outcome).toMatchObject({ name: 'NoModificationAllowedError' });
+      },
+    );
   }
 
-  it('H7: an endless loop rejects with hung, is not retried, and spares queued calls', async () => {
-    await open('spinning', HANG_TIMEOUT_MS);
-    const caller = await open('spinning', HANG_TIMEOUT_MS);
-    const outcomes = await caller.evaluate(() => {
-      const { api } = page.db;
-      return Promise.all([api.append(), api.loop(), api.append(), api.append()].map(page.settle));
-    });
-    expect(outcomes).toMatchObject([size(1), { code: 'hung' }, size(2), size(3)]);
-    expect(loops()).toBe(1);
-  });
-
-  it('H12: large results and items bypass the leader, and keep their order', async () => {
-    const leader = await open('rows');
-    const caller = await open('rows');
-    for (const tab of [caller, leader]) {
-      const seen = await tab.evaluate(async () => {
-        const { api, getSnapshot } = page.db;
-        const order: unknown[] = [];
-        page.parcels.intercept = (parcel, deliver) => void setTimeout(() => deliver(parcel), 100);
-        await Promise.all([
-          api.rows(10_000).then((rows) => order.push(rows.at(-1), getSnapshot().value)),
-          api.echo('small').then((value) => order.push(value)),
-        ]);
-        for (const method of [api.pages, api.livePages])
-          for await (const rows of method([3000, 1, 4000, 2])) order.push(rows.length);
-        return [...order, await page.settle(api.uncloneableRows())];
+  it(
+    'H7: an endless loop rejects with hung, is not retried, and spares queued calls',
+    repeatIf(name !== 'Chromium'),
+    async () => {
+      await open('spinning', HANG_TIMEOUT_MS);
+      const caller = await open('spinning', HANG_TIMEOUT_MS);
+      const outcomes = await caller.evaluate(() => {
+        const { api } = page.db;
+        return Promise.all([api.append(), api.loop(), api.append(), api.append()].map(page.settle));
       });
-      expect(seen).toMatchObject([
-        ...[{ id: 9999 }, 10_000, 'small', 3000, 1, 4000, 2, 3000, 1, 4000, 2],
-        { name: 'TypeError', message: expect.stringContaining('callback') },
-      ]);
-      const largest = await leader.evaluate(() => page.traffic.largestFromWorker);
-      if (tab === caller) expect(largest).toBeLessThan(4000);
-    }
-  });
+      expect(outcomes).toMatchObject([size(1), { code: 'hung' }, size(2), size(3)]);
+      expect(loops()).toBe(1);
+    },
+  );
+
+  it(
+    'H12: large results and items bypass the leader, and keep their order',
+    repeatIf(name !== 'Chromium'),
+    async () => {
+      const leader = await open('rows');
+      const caller = await open('rows');
+      for (const tab of [caller, leader]) {
+        const seen = await tab.evaluate(async () => {
+          const { api, getSnapshot } = page.db;
+          const order: unknown[] = [];
+          page.parcels.intercept = (parcel, deliver) => void setTimeout(() => deliver(parcel), 100);
+          await Promise.all([
+            api.rows(10_000).then((rows) => order.push(rows.at(-1), getSnapshot().value)),
+            api.echo('small').then((value) => order.push(value)),
+          ]);
+          for (const method of [api.pages, api.livePages])
+            for await (const rows of method([3000, 1, 4000, 2])) order.push(rows.length);
+          return [...order, await page.settle(api.uncloneableRows())];
+        });
+        expect(seen).toMatchObject([
+          ...[{ id: 9999 }, 10_000, 'small', 3000, 1, 4000, 2, 3000, 1, 4000, 2],
+          { name: 'TypeError', message: expect.stringContaining('callback') },
+        ]);
+        const largest = await leader.evaluate(() => page.traffic.largestFromWorker);
+        if (tab === caller) expect(largest).toBeLessThan(4000);
+      }
+    },
+  );
 
   it('reports a script that is missing, throws or is forbidden, while other names work', async () => {
     const tab = await browser.open(site.origin);
