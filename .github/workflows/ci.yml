@@ -72,7 +72,7 @@ jobs:
           REPEATS: ${{ github.event_name != 'push' && github.event_name != 'pull_request' && '--repeats' || '' }}
           # Firefox refuses to run as root with the default HOME, which another user owns.
           HOME: /root
-      - if: ${{ !cancelled() && github.event_name == 'schedule' }}
+      - if: ${{ !cancelled() && github.event_name == 'schedule' && !matrix.isScript }}
         run: .ci/run ${{ matrix.name }}
         env:
           DOYEN_SCHEDULES: "32"

@@ -66,7 +66,7 @@ export const SUITES = [
   { name: 'repository', folder: '{docs,scripts}/test', readsEverything: true },
   { name: 'fuzz', folder: '**/fuzz', isRandomized: true },
   { name: 'yjs-sim', isRandomized: true },
-  { name: 'model-check' },
+  { name: 'model-check', readsEverything: true },
   { name: 'snippets', script: ['docs:snippets'] },
   { name: 'api', script: ['api:check'] },
   { name: 'unused', script: ['lint:unused'] },

@@ -4,16 +4,17 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { command } from '../../test-support/programs/command.mjs';
-import { root } from '../../test-support/source.ts';
+import { files, read, root } from '../../test-support/source.ts';
 import { Inputs } from '../runner/inputs.mjs';
 import { Passes, RECORD } from '../runner/passes.mjs';
-import { SUITES } from '../runner/suites.mjs';
+import { suiteOf } from '../runner/patterns.mjs';
+import { BUILD, SUITES } from '../runner/suites.mjs';
 import { git } from './repository.ts';
 
 let folder: string;
 
-function write(files: Record<string, string>): void {
-  for (const [file, text] of Object.entries(files)) {
+function write(texts: Record<string, string>): void {
+  for (const [file, text] of Object.entries(texts)) {
     mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
     writeFileSync(path.join(folder, file), text);
   }
@@ -127,5 +128,17 @@ test('the guides are inputs of the suites that run their code', () => {
   const readers = SUITES.filter((suite) => inputs.of(suite).includes('docs/guide/yjs.md'));
   const names = readers.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining(['browser', 'examples', 'snippets', 'repository']));
-  expect(names).not.toContain('model-check');
+  expect(names).not.toContain('native');
+});
+
+test('a suite whose tests search all files has them all as its inputs', () => {
+  const inputs = new Inputs(root, SUITES);
+  const searches = files.filter(
+    (file) => file.endsWith('.test.ts') && /\bfiles\b[^;]*\/source\.ts';/.test(read(file)),
+  );
+  const suites = new Set(searches.map((file) => suiteOf(file, SUITES)));
+  expect(suites.size).toBeGreaterThan(1);
+  for (const suite of suites) {
+    expect(inputs.of(suite), `${suite.name} needs readsEverything`).toEqual(inputs.of(BUILD));
+  }
 });
