@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { createSecret } from '@doyen/webrtc';
 import { chromium } from 'playwright-core';
 import { WebSocketServer } from 'ws';
-import { FEWER_PROCESSES, headlessOptions } from '../test-support/browsers/chromium-options.mjs';
+import { chromiumOptions, headlessOptions } from '../test-support/browsers/chromium-options.mjs';
 import { chromium as chromiumProgram } from '../test-support/browsers/programs.mjs';
 import { provide } from '../test-support/programs/program.mjs';
 import { createServers } from './connect/servers.mjs';
@@ -51,12 +51,12 @@ export async function run({ isSmoke }) {
  * Resolving hundreds of `.local` candidates in one browser would be measured along with the rooms.
  */
 export function launchWithoutMdns() {
-  const options = headlessOptions();
-  // A user's browser has a process for its network.
-  const args = options.args
-    .filter((flag) => !FEWER_PROCESSES.includes(flag))
-    .map((flag) => flag.replace('--disable-features=', '$&WebRtcHideLocalIpsWithMdns,'));
-  return chromium.launch({ ...options, args });
+  // The flags that make tests cheaper would change what is measured.
+  const { executablePath } = headlessOptions();
+  const args = chromiumOptions().args.map((flag) =>
+    flag.replace('--disable-features=', '$&WebRtcHideLocalIpsWithMdns,'),
+  );
+  return chromium.launch({ executablePath, args });
 }
 
 /** The contenders alternate, so that changes in the machine's load affect all of them. */

@@ -54,6 +54,19 @@ export const FEWER_PROCESSES = [
   '--enable-features=CDPScreenshotNewSurface,NetworkServiceInProcess2',
 ];
 
+/** These save about a tenth of a tab's CPU time, which only a benchmark could notice. */
+const CHEAPER_TABS = [
+  '--js-flags=--single-threaded-gc --min-semi-space-size=8',
+  `--disable-features=${[
+    ...DISABLED_FEATURES,
+    'PartitionAllocBackupRefPtr',
+    'PartitionAllocMemoryReclaimer',
+    'PartitionAllocSchedulerLoopQuarantine',
+    // It creates a new frame for every navigation.
+    'RenderDocument',
+  ]}`,
+];
+
 /**
  * Returns launch options for the Chromium that `npm test` found, falling back to Debian's or
  * Playwright's.
@@ -70,13 +83,13 @@ export function chromiumOptions(...flags) {
 }
 
 /**
- * Like `chromiumOptions()`, but with {@link FEWER_PROCESSES}, and in the headless shell if there is
- * one, which uses half the CPU time per tab.
+ * Like `chromiumOptions()`, but with the flags that save CPU time, and in the headless shell if
+ * there is one, which uses half as much per tab.
  *
  * @param {string[]} flags Additional command-line flags.
  */
 export function headlessOptions(...flags) {
-  const options = chromiumOptions(...FEWER_PROCESSES, ...flags);
+  const options = chromiumOptions(...FEWER_PROCESSES, ...CHEAPER_TABS, ...flags);
   const shell = path.join(path.dirname(options.executablePath), 'chromium-headless-shell');
   return existsSync(shell) ? { ...options, executablePath: shell } : options;
 }
