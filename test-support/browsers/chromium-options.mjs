@@ -54,7 +54,7 @@ export const FEWER_PROCESSES = [
   '--enable-features=CDPScreenshotNewSurface,NetworkServiceInProcess2',
 ];
 
-/** These save about a tenth of a tab's CPU time, which only a benchmark could notice. */
+/** These save a tab some CPU time, and change nothing that a page can see. */
 const CHEAPER_TABS = [
   '--js-flags=--single-threaded-gc --min-semi-space-size=8',
   `--disable-features=${[
@@ -62,8 +62,6 @@ const CHEAPER_TABS = [
     'PartitionAllocBackupRefPtr',
     'PartitionAllocMemoryReclaimer',
     'PartitionAllocSchedulerLoopQuarantine',
-    // It creates a new frame for every navigation.
-    'RenderDocument',
   ]}`,
 ];
 
