@@ -45,8 +45,7 @@ async function startServer(
   const outfile = path.join(folder, 'server.mjs');
   const stdin = { contents: SERVER, resolveDir: import.meta.dirname };
   await build({ ...FOR_NODE, stdin, outfile });
-  // A small heap is collected all the time, which in parallel would take every core.
-  const execArgv = [`--max-old-space-size=${heapMb}`, '--single-threaded-gc'];
+  const execArgv = [`--max-old-space-size=${heapMb}`];
   const env = { ...application, DIRECTORY: path.join(folder, 'rooms') };
   const child = fork(outfile, { env, execArgv });
   const exited = once(child, 'exit');
