@@ -73,7 +73,8 @@ export function sharedSocket(
  *
  * When the leader closes, crashes or hangs, the other sockets stay open, and sync on the next
  * leader's connection. On Hocuspocus, they emit `open` again. Where sharing cannot work, a socket
- * is a plain WebSocket. A Hocuspocus provider older than version 4 is reported as an uncaught error.
+ * is a plain WebSocket. A Hocuspocus provider older than version 4 is reported as an uncaught
+ * error.
  *
  * @param protocol - What the provider speaks.
  * @param options - The `user` whose tabs share the connection.
