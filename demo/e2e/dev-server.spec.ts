@@ -4,8 +4,6 @@ import { EditorTab } from './editor-tab.ts';
 import { agree, expect, test } from './tabs.ts';
 
 test('the picture, the editor and the database work on the dev server', async ({ tabs }) => {
-  // Each tab loads hundreds of modules, which on a busy machine takes most of the usual time limit.
-  test.slow();
   const demo = await startDemo({ port: 0, dev: true });
   const open = (name: string) =>
     tabs.open({ origin: `http://localhost:${demo.port}/${name}.html` });

@@ -29,10 +29,8 @@ async function shop(): Promise<void> {
   do {
     let seat = 0;
     while (seats.value[seat]) seat += 1;
-    await buy(String(seat + Math.floor(Math.random() * 3))).catch(({ code, message }) => {
-      // A page that is reloaded or closed rejects its pending call, and may still get to report it.
-      const isExpected = code === 'left' || /is taken|do not hold/.test(message);
-      if (!isExpected) report({ type: 'error', owner, message });
+    await buy(String(seat + Math.floor(Math.random() * 3))).catch(({ message }: Error) => {
+      if (!/is taken|do not hold/.test(message)) report({ type: 'error', owner, message });
     });
     // Five pages that shop any faster saturate a busy machine, and each failover then takes much
     // longer.
