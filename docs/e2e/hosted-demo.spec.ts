@@ -5,15 +5,17 @@ import { Script } from 'node:vm';
 import { test as base, expect, type FrameLocator, type Page } from '@playwright/test';
 import { expectAccessible } from '../../demo/e2e/accessibility.ts';
 import { Tab } from '../../demo/e2e/tab.ts';
+import { DiskProfiles } from '../../test-support/browsers/disk-profiles.ts';
 import { BASE, outDir, servePreview } from '../tools/preview.mjs';
 
 const PAGES = ['index', 'election', 'picture', 'board', 'poker', 'editor', 'database'];
 
-const test = base.extend<{ expectedErrors: RegExp | undefined }>({
+const test = base.extend<{ expectedErrors: RegExp | undefined; isOnDisk: boolean }>({
   expectedErrors: [undefined, { option: true }],
+  isOnDisk: [false, { option: true }],
 
   // The server keeps the record, because Playwright does not see the requests of a SharedWorker.
-  context: async ({ browser, expectedErrors }, use) => {
+  context: async ({ browser, launchOptions, expectedErrors, isOnDisk }, use) => {
     const problems: string[] = [];
     const server = await servePreview();
     server.httpServer.on('upgrade', ({ url }) => problems.push(`a WebSocket for ${url}`));
@@ -23,7 +25,8 @@ const test = base.extend<{ expectedErrors: RegExp | undefined }>({
       });
     });
 
-    const context = await browser.newContext({ baseURL: String(server.resolvedUrls?.local[0]) });
+    const profiles = isOnDisk ? new DiskProfiles(launchOptions) : browser;
+    const context = await profiles.newContext({ baseURL: String(server.resolvedUrls?.local[0]) });
     context.on('weberror', (event) => {
       const { message } = event.error();
       if (!expectedErrors?.test(message)) problems.push(message);
@@ -201,12 +204,18 @@ test('Editor uploads a note that was edited offline and closed', async ({ page }
   await expect(page.locator('#stored')).not.toHaveText(stored);
 });
 
-test('Database inserts each row once while its leader is killed', async ({ page }) => {
-  await page.goto('demo/database.html');
-  await click(page, 'Insert 200 rows, kill the leader');
+test.describe('in a profile on disk', () => {
+  // In memory, each of SQLite's writes goes through another process, which is many times slower.
+  test.use({ isOnDisk: true });
 
-  await expect(page.locator('#tally')).toHaveText('200 rows, no duplicates');
-  await expect(page.locator('#legend li')).toHaveCount(2);
+  test('Database inserts each row once while its leader is killed', async ({ page }) => {
+    await page.goto('demo/database.html');
+    await expect(page.locator('#tally')).toHaveText('No rows yet');
+    await click(page, 'Insert 200 rows, kill the leader');
+
+    await expect(page.locator('#tally')).toHaveText('200 rows, no duplicates');
+    await expect(page.locator('#legend li')).toHaveCount(2);
+  });
 });
 
 test('the demo starts on a host that serves its folder without a slash', async ({ page }) => {

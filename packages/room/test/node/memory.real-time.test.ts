@@ -12,12 +12,14 @@ import { FOR_NODE } from './process.ts';
 
 const SOON = { timeout: 60_000, interval: 200 };
 const SERVER = `
+  import { inspect } from 'node:util';
   import { createRoomServer } from '@doyen/room/node';
   import { heapBytes } from '../../../../test-support/heap.mjs';
   const errors = new Set();
   const allocate = (mb) => Array.from({ length: mb * 16 }, () => new Array(8192).fill(0));
   globalThis.held = allocate(process.env.HELD_MB);
-  if (process.env.GARBAGE_MB > 0) setInterval(() => allocate(process.env.GARBAGE_MB), 200);
+  // On a timer, this would take all of a slow machine's time.
+  const litter = () => void allocate(process.env.GARBAGE_MB);
   const rooms = createRoomServer({
     initial: [],
     actions: {
@@ -26,8 +28,15 @@ const SERVER = `
       remind: (_, ms, call) => void call.after(ms, 'add', 'reminder'),
     },
     directory: process.env.DIRECTORY,
-    authorize: ({ token }) => (token ? { user: token } : true),
-    onError: ({ code }, { cluster }) => errors.add(code + ' in ' + cluster.split(' ')[0]),
+    authorize({ token }) {
+      litter();
+      return token ? { user: token } : true;
+    },
+    onChange: litter,
+    onError(error, { cluster }) {
+      const detail = error.code === 'out-of-memory' ? '' : ': ' + inspect(error);
+      errors.add(error.code + ' in ' + cluster.split(' ')[0] + detail);
+    },
   });
   process.on('disconnect', () => process.exit());
   process.on('message', (type) =>
@@ -35,7 +44,7 @@ const SERVER = `
   );
   process.send((await rooms.listen()).url);`;
 
-/** @param application - What the process holds beside its rooms, and what it keeps discarding. */
+/** @param application - What it holds beside its rooms, and discards at each login and change. */
 async function startServer(
   context: TestContext,
   folder: string,
