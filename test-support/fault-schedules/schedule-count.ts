@@ -24,6 +24,11 @@ export function seeds(perBatch: number, { minCount = 0, isTable = false } = {}):
   return isTable ? all : halved(all);
 }
 
+/** Returns the seeds from 1 to `count` in every batch, and the first half of them in the gate. */
+export function fixedSeeds(count: number): number[] {
+  return halved(Array.from({ length: count }, (_, index) => index + 1));
+}
+
 /** Returns the first half of these seeds in the gate, and all of them otherwise. */
 export function halved(all: number[]): number[] {
   return IS_GATE ? all.slice(0, Math.ceil(all.length / 2)) : all;

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { fixedSeeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { isLed, leaderOf } from '../../../../test-support/simulated-cluster.ts';
 import { highestId } from '../../src/engines/mesh/machine/election/strategy.ts';
 import { quorum } from '../../src/engines/mesh/quorum.ts';
@@ -6,7 +7,7 @@ import type { LeaderChangeEvent, Term } from '../../src/index.ts';
 import { type SimulateOptions, type Simulation, simulate } from '../../src/testing/index.ts';
 import { MODES, type Mode } from './jobs/schedule.ts';
 
-const SEEDS = Array.from({ length: 12 }, (_, index) => index + 1);
+const SEEDS = fixedSeeds(12);
 
 /** Four members with a job. `seen` collects the events that name a leader from now on. */
 async function start(mode: Mode, options: Partial<SimulateOptions> = {}) {

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { fixedSeeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { drive, MODES, type Mode, room } from './room.ts';
 import { codesOf } from './story.ts';
 import { Wiretap } from './wiretap.ts';
@@ -84,7 +85,7 @@ describe.each(MODES)('%s', (mode) => {
     expect([list(victim).value, codesOf(sim, victim, 'fault')]).toEqual([['a', 'b'], []]);
   });
 
-  test.each([1, 2])('R18: the cluster outlives mutated packets (seed %i)', (seed) =>
+  test.each(fixedSeeds(2))('R18: the cluster outlives mutated packets (seed %i)', (seed) =>
     fuzz(mode, seed),
   );
 

@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import { fixedSeeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { MemoryJournals } from '../../../core/src/store/memory-journal.ts';
 import { seededRandom } from '../../../core/src/testing/simulator/sim-random.ts';
 import type { Saved } from '../../src/replicated/protocol/snapshot.ts';
@@ -121,7 +122,7 @@ describe('the journal of saved copies', () => {
     expect(valuesOf(await open('next'))).toEqual(['new', 'two']);
   });
 
-  it.each([1, 2, 3, 4])(
+  it.each(fixedSeeds(4))(
     'has the last save of each page after any interleaving (%i)',
     async (seed) => {
       const { sim, open, entries, faults } = await device(seed);

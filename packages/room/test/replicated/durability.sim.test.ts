@@ -1,6 +1,7 @@
 import { systemPlatform } from '@doyen/core/internal';
 import type { Simulation } from '@doyen/core/testing';
 import { describe, expect, test, vi } from 'vitest';
+import { fixedSeeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { MemoryJournals } from '../../../core/src/store/memory-journal.ts';
 import { JournalStorage } from '../../src/replicated/runtime/storage.ts';
 import { drive, listOn, room, simulateMode } from './room.ts';
@@ -137,7 +138,7 @@ describe('voters', () => {
     expect(await add('n1', 'last')).toBe(4);
   });
 
-  test.each([1, 2, 3, 4])(
+  test.each(fixedSeeds(4))(
     'R6a: can lose the next store as soon as the last has its role, if the state is quick (%i)',
     async (seed) => {
       const { sim, list, add } = await room('quorum', { seed });

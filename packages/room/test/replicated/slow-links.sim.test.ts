@@ -1,5 +1,6 @@
 import type { SimulateOptions } from '@doyen/core/testing';
 import { describe, expect, test } from 'vitest';
+import { fixedSeeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { replicated } from '../../src/replicated/index.ts';
 import { noise } from './noise.ts';
 import { drive, type Mode, simulateMode } from './room.ts';
@@ -206,10 +207,13 @@ test('R33: a fast link carries 2 MB within a few round trips', async () => {
   await drive(sim, open('n1').actions.generate(2e6), 800);
 });
 
-test.each([1, 2, 3])('R33: jitter does not slow a transfer to a crawl (seed %i)', async (seed) => {
-  const { sim, open } = await slowRoom('devices', 10, { seed, nodes: 2, latencyMs: [5, 300] });
-  await drive(sim, open('n1').actions.generate(2e6), 12_000);
-});
+test.each(fixedSeeds(3))(
+  'R33: jitter does not slow a transfer to a crawl (seed %i)',
+  async (seed) => {
+    const { sim, open } = await slowRoom('devices', 10, { seed, nodes: 2, latencyMs: [5, 300] });
+    await drive(sim, open('n1').actions.generate(2e6), 12_000);
+  },
+);
 
 const otherThan = (leader: string | undefined, nodes: number) =>
   leader === `n${nodes}` ? 'n1' : `n${nodes}`;

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { fixedSeeds } from '../../../../../test-support/fault-schedules/schedule-count.ts';
 import { follows, settle, settled } from '../../../../../test-support/simulated-cluster.ts';
 import type { Term } from '../../../src/node/term.ts';
 import type { Simulation } from '../../../src/testing/simulator/simulate.ts';
@@ -51,7 +52,7 @@ describe('confirm', () => {
     // The leader has yet to suspect anybody, so it still takes the others for its allies.
     { when: 'just after', splitMs: 1200, isAway: true },
   ])('Q7a: a leader that returns $when its replacement is not confirmed', async (split) => {
-    for (let seed = 1; seed <= 10; seed += 1) {
+    for (const seed of fixedSeeds(10)) {
       const sim = await settled({ seed });
       const term = await termOf(sim, 'n1');
       sim.net.partition([['n1']]);

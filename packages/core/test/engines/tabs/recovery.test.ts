@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
+import { fixedSeeds } from '../../../../../test-support/fault-schedules/schedule-count.ts';
 import type { TabsEngine } from '../../../src/engines/tabs/engine.ts';
 import { createTabsNode, join } from '../../../src/engines/tabs/join.ts';
 import type { JoinTabsOptions } from '../../../src/engines/tabs/options.ts';
@@ -139,7 +140,7 @@ it('X4: two browsers that share a fence do not preempt each other in a tight loo
 });
 
 it('B1, L9: a follower gets the latest state even if the leader lost its liveness lock', async () => {
-  for (let seed = 1; seed <= 20; seed += 1) {
+  for (const seed of fixedSeeds(20)) {
     const harness = new BrowserHarness({ seed, latencyMs: [1, 30] });
     const pages = ['one', 'two'].map((id) => harness.page(id)) as [SimPage, SimPage];
     const nodes = pages.map((page) => enter(page));
@@ -182,7 +183,7 @@ it('E13: a lone tab is reelected 10 s after resigning, even if timers fire early
 
 it('B8: a lock stolen shortly after joining is not mistaken for cleared site data', async () => {
   const ends: unknown[] = [];
-  for (let seed = 1; seed <= 40; seed += 1) {
+  for (const seed of fixedSeeds(40)) {
     const harness = new BrowserHarness({ seed });
     const older = harness.page('older');
     await harness.run(1_000);

@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import { fixedSeeds } from '../../../../../test-support/fault-schedules/schedule-count.ts';
 import {
   eventsOf,
   leaderOf,
@@ -33,7 +34,7 @@ describe('tabs in a simulated browser', () => {
   });
 
   it('B7: tabs that have queued many writes on a slow disk have a leader soon after it recovers', async () => {
-    for (let seed = 1; seed <= 5; seed += 1) {
+    for (const seed of fixedSeeds(5)) {
       const { sim, leader } = await led({ seed, nodes: 8 });
       sim.browser.failCounter('slow');
       sim.pause(leader);
@@ -246,7 +247,7 @@ describe('tabs in a simulated browser', () => {
   });
 
   it("M1: a tab reusing a crashed tab's id joins after the old one is removed", async () => {
-    for (let seed = 1; seed <= 110; seed += 1) {
+    for (const seed of fixedSeeds(110)) {
       const sim = simulate({ seed, engine: 'tabs', latencyMs: [1, 10] });
       await sim.run(500);
       // With some seeds, peers see the new tab before they see the old tab's lock released.
@@ -314,7 +315,7 @@ describe('tabs in a simulated browser', () => {
   });
 
   it('B2d: the last message of a tab that leaves arrives, although its lock is released first', async () => {
-    for (let seed = 1; seed <= 30; seed++) {
+    for (const seed of fixedSeeds(30)) {
       const { sim, leader } = await led({ seed, nodes: 2 });
       const [follower = ''] = sim.ids.filter((id) => id !== leader);
       const heard = vi.fn();

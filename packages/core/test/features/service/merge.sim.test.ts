@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { halved } from '../../../../../test-support/fault-schedules/schedule-count.ts';
+import { fixedSeeds, halved } from '../../../../../test-support/fault-schedules/schedule-count.ts';
 import { state } from '../../../src/features/service/state.ts';
 import { highestId, oldestNode, type Term } from '../../../src/index.ts';
 import { type SimulateOptions, simulate } from '../../../src/testing/simulator/simulate.ts';
@@ -181,7 +181,7 @@ describe.each(halved([1, 2, 3]))('seed %i', (seed) => {
 });
 
 it("E20: the losing value is readable even if the winner's has overtaken the news of the merge", async () => {
-  for (let seed = 1; seed <= 40; seed++) {
+  for (const seed of fixedSeeds(40)) {
     const { sim, set, onMerged } = await room({ seed, nodes: 3, latencyMs: [1, 300] });
     const [winner = '', , loser = ''] = sim.ids.toSorted(
       (a, b) => Number(sim.node(b).leadership.isSelf) - Number(sim.node(a).leadership.isSelf),

@@ -1,5 +1,6 @@
 // Members that are neither up nor down, in elections by rank.
 import { describe, expect, it } from 'vitest';
+import { fixedSeeds } from '../../../../../../../test-support/fault-schedules/schedule-count.ts';
 import {
   eventsOf,
   leadersOf,
@@ -30,7 +31,7 @@ async function start(ids: readonly string[], options: Partial<SimulateOptions> =
 }
 
 const IDS = ['n1', 'n2', 'n3', 'n4'];
-const SEEDS = [1, 2, 3];
+const SEEDS = fixedSeeds(3);
 
 describe('a side whose leader a fence has rejected', () => {
   it.each(SEEDS)('X4a: elects only the next in line (seed %d)', async (seed) => {

@@ -1,4 +1,5 @@
 import { expect, it, vi } from 'vitest';
+import { fixedSeeds } from '../../../../../../../test-support/fault-schedules/schedule-count.ts';
 import { eventsOf, others, settled } from '../../../../../../../test-support/simulated-cluster.ts';
 import type { Simulation } from '../../../../../src/testing/simulator/simulate.ts';
 
@@ -54,7 +55,7 @@ it('M12, M13c: a follower whose beats are throttled keeps its direct links', asy
 it.each([3, 4, 5])(
   'M13d: in an idle cluster of %d, a successor starts with a valid term',
   async (nodes) => {
-    for (let seed = 1; seed <= 8; seed++) {
+    for (const seed of fixedSeeds(8)) {
       const sim = await settled({ nodes, seed });
       let isValid: boolean | undefined;
       void sim.node('n2').leadership.lead((term) => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { fixedSeeds } from '../../../../../../../test-support/fault-schedules/schedule-count.ts';
 import { eventsOf, follows, settled } from '../../../../../../../test-support/simulated-cluster.ts';
 import type { Simulation } from '../../../../../src/testing/index.ts';
 
@@ -21,7 +22,7 @@ async function failoverMs(nodes: number, lost: number, seed: number): Promise<nu
   return PROBED_MS + (await sim.runUntil(hasAgreed, { withinMs: 30_000 }));
 }
 
-describe.each([1, 2, 3])('while the signaling server answers, seed %i', (seed) => {
+describe.each(fixedSeeds(3))('while the signaling server answers, seed %i', (seed) => {
   it.each([
     [4, 2],
     [6, 3],

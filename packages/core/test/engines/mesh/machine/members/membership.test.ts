@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { fixedSeeds } from '../../../../../../../test-support/fault-schedules/schedule-count.ts';
 import {
   cluster,
   eventsOf,
@@ -77,7 +78,7 @@ describe('links and members', () => {
   });
 
   it('M4: a message sent from a memberalive listener arrives exactly once', async () => {
-    for (let seed = 1; seed <= 24; seed++) {
+    for (const seed of fixedSeeds(24)) {
       const sim = await settled({ nodes: 3, seed });
       const got: string[] = [];
       sim

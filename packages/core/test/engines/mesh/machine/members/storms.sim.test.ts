@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { fixedSeeds } from '../../../../../../../test-support/fault-schedules/schedule-count.ts';
 import {
   eventsOf,
   follows,
@@ -69,7 +70,7 @@ describe('flapping', () => {
   });
 
   it('E8: nobody returns to a leader that resumes only to step down', async () => {
-    for (let seed = 1; seed <= 20; seed++) {
+    for (const seed of fixedSeeds(20)) {
       const sim = await settled({ nodes: 4, seed });
       const at = sim.now;
       sim.pause('n1');

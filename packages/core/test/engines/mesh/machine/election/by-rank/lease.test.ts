@@ -1,5 +1,6 @@
 // How long a leader may stall, in elections by rank.
 import { describe, expect, it } from 'vitest';
+import { fixedSeeds } from '../../../../../../../../test-support/fault-schedules/schedule-count.ts';
 import { eventsOf, settled } from '../../../../../../../../test-support/simulated-cluster.ts';
 import { block, JobLog, keepBlocking } from '../../../../../../../../test-support/slow-members.ts';
 
@@ -12,7 +13,7 @@ async function start(nodes: number, seed = 1, options = {}) {
   return { sim, jobs };
 }
 
-const SEEDS = Array.from({ length: 12 }, (_, index) => index + 1);
+const SEEDS = fixedSeeds(12);
 
 describe.each([2, 3])('a leader among %d', (nodes) => {
   it.each([

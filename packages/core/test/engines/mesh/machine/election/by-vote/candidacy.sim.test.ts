@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { fixedSeeds } from '../../../../../../../../test-support/fault-schedules/schedule-count.ts';
 import {
   eventsOf,
   isLed,
@@ -166,14 +167,14 @@ describe('check-quorum', () => {
 
 describe('campaign timing', () => {
   it('Q5: voters that start together use one epoch', async () => {
-    for (let seed = 1; seed <= 10; seed += 1) {
+    for (const seed of fixedSeeds(10)) {
       const sim = await led({ seed, vote: { voters: ['n1', 'n2', 'n3', 'n4', 'n5'] } });
       expect(epochOf(sim, 'n1')).toBe(1);
     }
   });
 
   it('Q5: voters campaign in rank order, one rank step apart', async () => {
-    for (let seed = 1; seed <= 10; seed += 1) {
+    for (const seed of fixedSeeds(10)) {
       const sim = await led({ seed });
       sim.crash('n1');
       expect(await nextLeader(sim)).toBe('n2');
@@ -182,7 +183,7 @@ describe('campaign timing', () => {
   });
 
   it('Q5, Q6: a restarted voter campaigns in turn without having heard from a leader', async () => {
-    for (let seed = 1; seed <= 20; seed += 1) {
+    for (const seed of fixedSeeds(20)) {
       const sim = await led({ seed });
       const leader = leaderOf(sim) as string;
       const [second, third] = others(sim, leader) as [string, string];
@@ -236,7 +237,7 @@ describe('campaign timing', () => {
   it('Q5: all voters follow a new leader within five seconds of a leader crash', async () => {
     for (const count of [3, 5]) {
       const voters = Array.from({ length: count }, (_, index) => `n${index + 1}`);
-      for (let seed = 1; seed <= 5; seed += 1) {
+      for (const seed of fixedSeeds(5)) {
         const sim = await led({ seed, vote: { voters } });
         sim.crash('n1');
         const at = sim.now;
@@ -269,7 +270,7 @@ describe('campaign timing', () => {
   });
 
   it('Q5, M7: failover takes less than a second after the leader leaves', async () => {
-    for (let seed = 1; seed <= 10; seed += 1) {
+    for (const seed of fixedSeeds(10)) {
       const sim = await led({ seed });
       sim.leave('n1');
       await nextLeader(sim, ['n2', 'n3'], 1000);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { fixedSeeds } from '../../../../../../../../test-support/fault-schedules/schedule-count.ts';
 import {
   eventsOf,
   isLed,
@@ -49,7 +50,7 @@ describe('transfer', () => {
 
   it('Q10: a permit bypasses pre-vote and leader stickiness', async () => {
     // Every voter has just received a heartbeat from n1.
-    for (let seed = 1; seed <= 10; seed += 1) {
+    for (const seed of fixedSeeds(10)) {
       const sim = await led({ seed, vote: { voters: ['n1', 'n2', 'n3', 'n4', 'n5'] } });
       const from = leaderOf(sim) as string;
       const to = from === 'n5' ? 'n4' : 'n5';
@@ -207,7 +208,7 @@ describe('transfer', () => {
 
 describe('resignation', () => {
   it('Q10: work drains, then another node leads within a second', async () => {
-    for (let seed = 1; seed <= 5; seed += 1) {
+    for (const seed of fixedSeeds(5)) {
       const sim = await led({ seed });
       const work = slowWork(sim, 'n1', 400);
       await sim.run(1);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { fixedSeeds } from '../../../../../../../../test-support/fault-schedules/schedule-count.ts';
 import {
   eventsOf,
   isLed,
@@ -186,7 +187,7 @@ describe('two leases', () => {
   ])(
     'Q6: never overlap, even if all other voters %s after the leader is partitioned',
     async (_, act) => {
-      for (let seed = 1; seed <= 5; seed += 1) {
+      for (const seed of fixedSeeds(5)) {
         const sim = await led({ seed });
         cutOff(sim);
         for (const id of ['n2', 'n3']) act(sim, id);
@@ -221,7 +222,7 @@ describe('two leases', () => {
   });
 
   it('Q6: never overlap when a voter switches sides of a partition', async () => {
-    for (let seed = 1; seed <= 5; seed += 1) {
+    for (const seed of fixedSeeds(5)) {
       const sim = await led({ seed });
       sim.net.partition([['n1', 'n2'], ['n3']]);
       await runWatched(sim, 7000);
@@ -241,7 +242,7 @@ describe('two leases', () => {
   ])(
     'Q6: never overlap within the drift bound (leader rate %d, voter rate %d)',
     async (leader, voters) => {
-      for (let seed = 1; seed <= 5; seed += 1) {
+      for (const seed of fixedSeeds(5)) {
         const sim = await led({ seed });
         sim.clock('n1', { rate: leader });
         for (const id of ['n2', 'n3']) sim.clock(id, { rate: voters });

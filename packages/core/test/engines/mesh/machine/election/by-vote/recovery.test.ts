@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { fixedSeeds } from '../../../../../../../../test-support/fault-schedules/schedule-count.ts';
 import {
   isLed,
   knowsAll,
@@ -12,7 +13,7 @@ const VOTERS = ['n1', 'n2', 'n3'];
 
 describe('without pre-vote', () => {
   it.each([75, 155])('Q5c: a crashed leader is replaced at a latency of %d ms', async (ms) => {
-    for (let seed = 1; seed <= 10; seed += 1) {
+    for (const seed of fixedSeeds(10)) {
       const sim = await led({ seed, vote: { preVote: false } });
       sim.net.latency([ms - 25, ms + 25]);
       sim.crash(leaderOf(sim) as string);
@@ -22,7 +23,7 @@ describe('without pre-vote', () => {
 
   it('Q6c: a voter that was paused and cut off does not depose the winner', async () => {
     const voters = [...VOTERS, 'n4', 'n5'];
-    for (let seed = 1; seed <= 12; seed += 1) {
+    for (const seed of fixedSeeds(12)) {
       const sim = await led({ seed, vote: { voters, preVote: false } });
       sim.crash('n1');
       sim.restart('n1');
@@ -65,7 +66,7 @@ describe('without pre-vote', () => {
 });
 
 it('Q5d: voters that meet after a silent minute elect a leader without backing off', async () => {
-  for (let seed = 1; seed <= 15; seed += 1) {
+  for (const seed of fixedSeeds(15)) {
     const sim = await led({ seed, latencyMs: [1, 3] });
     sim.net.partition(VOTERS.map((id) => [id]));
     await sim.run(60_000);
