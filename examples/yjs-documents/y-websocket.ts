@@ -3,5 +3,6 @@ import { WebsocketProvider } from 'y-websocket';
 
 export const notesOf = sharedDocuments('notes', ({ user }) => (name, doc) => {
   const options = { params: { user }, disableBc: true }; // this runs in one of the user's tabs
-  return new WebsocketProvider('wss://example.com', encodeURIComponent(name), doc, options);
+  const room = [user, name].map(encodeURIComponent).join('/'); // each user has their own names
+  return new WebsocketProvider('wss://example.com', room, doc, options);
 });

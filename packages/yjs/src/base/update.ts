@@ -13,12 +13,48 @@ interface Range {
   readonly len: number;
 }
 
+type Struct = ReturnType<typeof Y.decodeUpdate>['structs'][number];
+
 /** Parses an update without applying it. @throws Error if it is malformed. */
 export function readUpdate(update: Uint8Array): UpdateContent {
   const { structs, ds } = Y.decodeUpdate(update);
   const ends = new Map<number, number>();
   for (const { id, length } of structs) ends.set(id.client, id.clock + length);
   return { ends, deleted: ds.clients };
+}
+
+/**
+ * Advances a state vector by the structs that a document at that state would integrate. An update
+ * can start after a missing change, mark one with a `Skip`, or build on another client's.
+ */
+export function advance(stateVector: Map<number, number>, structs: readonly Struct[]): void {
+  const clockOf = (client: number): number => stateVector.get(client) ?? 0;
+  const isMissing = (id: unknown): boolean => id instanceof Y.ID && id.clock >= clockOf(id.client);
+  const isReady = (struct: Struct | undefined): struct is Struct => {
+    if (!struct || struct.id.clock > clockOf(struct.id.client)) return false;
+    if (!(struct instanceof Y.Item)) return struct instanceof Y.GC;
+    return ![struct.origin, struct.rightOrigin, struct.parent].some(isMissing);
+  };
+
+  // By client, the structs that are new, with the earliest last.
+  const stacks = new Map<number, Struct[]>();
+  for (const struct of [...structs].reverse()) {
+    const { client, clock } = struct.id;
+    if (clock + struct.length <= clockOf(client)) continue;
+    if (!stacks.get(client)?.push(struct)) stacks.set(client, [struct]);
+  }
+
+  for (let hasAdvanced = true; hasAdvanced;) {
+    hasAdvanced = false;
+    for (const [client, stack] of stacks) {
+      for (let next = stack.at(-1); isReady(next); next = stack.at(-1)) {
+        stateVector.set(client, next.id.clock + next.length);
+        stack.pop();
+        hasAdvanced = true;
+      }
+      if (stack.length === 0) stacks.delete(client);
+    }
+  }
 }
 
 /** `Y.mergeUpdates()` sorts all of its inputs again for each one, so it gets few at a time. */

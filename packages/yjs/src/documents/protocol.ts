@@ -71,6 +71,10 @@ export interface Progress {
   /** The open documents that have synced on a connection that still works. */
   readonly connected: readonly string[];
   readonly storageError: string | undefined;
+  /** Why a document cannot cross the link. Unlike a storage error, that puts no edit at risk. */
+  readonly transferError?: string | undefined;
+  /** Whether the leader must keep a socket open for a server that may be loading a document. */
+  readonly isLoading?: boolean;
 }
 
 export interface LeaderApi {

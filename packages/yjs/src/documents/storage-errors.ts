@@ -11,3 +11,6 @@ export const damaged = (name: string): string =>
 
 export const tooLarge = (name: string): string =>
   `${formatValue(name)} exceeds the limit of ${MAX_DOCUMENT_BYTES / 2 ** 20} MiB, so it stays on this device without syncing. Delete some of its content.`;
+
+export const timedOut = (name: string): string =>
+  `The transfer of ${formatValue(name)} has timed out, and will be retried. If that keeps happening, the document is too large for this connection.`;

@@ -4,9 +4,10 @@ import type { Awareness } from 'y-protocols/awareness';
 import type * as Y from 'yjs';
 
 /**
- * Runs in the leading tab when it needs a provider, and returns a function that creates one for a
- * document. It runs again after `signal` has aborted, which it does when no provider is needed,
- * when the browser comes back online, and after `reopen()`.
+ * Runs in the leading tab when it needs a socket, and returns a function that creates a provider
+ * for a document. A download or a large upload needs a socket of its own, so several runs can
+ * overlap. Each one's `signal` aborts when its socket is no longer needed, when the browser comes
+ * back online, and after `reopen()`.
  *
  * If either function throws, the error is reported as uncaught, and it is retried with backoff.
  */
@@ -102,7 +103,7 @@ export interface OpenDocument {
 export interface DocumentsSnapshot {
   /** While this is `starting`, the lists may be incomplete. It is `forgotten` after `forget()`. */
   readonly status: 'starting' | 'ready' | 'forgotten';
-  /** The documents with edits that the server has not confirmed, whether they are open or not. */
+  /** The documents, open or not, with edits that the server has not confirmed, or has lost. */
   readonly notUploaded: readonly string[];
   /** The documents from `keepOffline()` whose copy is missing or outdated. */
   readonly notDownloaded: readonly string[];
@@ -111,7 +112,10 @@ export interface DocumentsSnapshot {
    * Their copies and edits stay, and they are retried after about 1 s at first and 60 s at most.
    */
   readonly refused: readonly string[];
-  /** Why something cannot be stored on this device, or read from it. Edits are still uploaded. */
+  /**
+   * Why something cannot be stored on this device, or read from it. Edits are still uploaded.
+   * Otherwise, it names a document that exceeds 32 MiB, or whose transfer keeps timing out.
+   */
   readonly storageError: string | undefined;
   /** Sums up the lists for one document. */
   readonly statusOf: (name: string) => DocumentStatus;
@@ -119,8 +123,8 @@ export interface DocumentsSnapshot {
 
 /**
  * The first of these that applies to a document: it is in `refused`, `notUploaded` or
- * `notDownloaded`; it is `connecting`, because this tab is starting, or has it open without a
- * connection; or it is `synced`, which means that nothing is left to do.
+ * `notDownloaded`; it is `connecting`, because this tab is starting, or has it open and has
+ * yet to sync it on this connection; or it is `synced`, which means that nothing is left to do.
  */
 export type DocumentStatus =
   'refused' | 'not-uploaded' | 'not-downloaded' | 'connecting' | 'synced';

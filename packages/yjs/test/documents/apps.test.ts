@@ -3,18 +3,10 @@ import { expect, it, vi } from 'vitest';
 import * as Y from 'yjs';
 import { sharedDocuments } from '../../src/index.ts';
 import { runAs } from '../virtual-platform.ts';
-import { type Page, SimulatedBrowser, textOf } from './simulated-browser.ts';
+import { statusesOf } from './helpers.ts';
+import { SimulatedBrowser, textOf } from './simulated-browser.ts';
 
 const tokenAfter = (ms: number) => () => new Promise((resolve) => setTimeout(resolve, ms, 'token'));
-
-function statusesOf(page: Page, name: string): Set<string> {
-  const seen = new Set<string>();
-  page.notes.subscribe(({ statusOf }) => seen.add(statusOf(name)));
-  return seen;
-}
-
-const storedBytes = ({ disk }: SimulatedBrowser): number =>
-  [...disk.rows('copies'), ...disk.rows('edits')].reduce((sum, { value }) => sum + value.length, 0);
 
 it('Y70: an edit is kept if its own observer closes the document', async () => {
   const browser = new SimulatedBrowser();
@@ -146,7 +138,7 @@ it('Y82: a small edit before the election is stored as a small edit', async () =
   page.write(document, 'y');
   page.close(document);
   await browser.sim.run(10_000);
-  expect(storedBytes(browser)).toBeLessThan(110_000);
+  expect(browser.disk.storedBytes).toBeLessThan(110_000);
 });
 
 it('Y82: a value that is replaced again and again does not fill the disk', async () => {
@@ -157,7 +149,7 @@ it('Y82: a value that is replaced again and again does not fill the disk', async
     runAs(page.id, () => doc.getMap().set('thumbnail', new Uint8Array(100_000)));
     await browser.sim.run(1000);
   }
-  expect(storedBytes(browser)).toBeLessThan(200_000);
+  expect(browser.disk.storedBytes).toBeLessThan(200_000);
 });
 
 it('Y82: rows are read in the order of writing, so none has to wait for another', async () => {

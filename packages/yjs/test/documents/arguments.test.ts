@@ -45,12 +45,38 @@ it.each([
     (name, doc) => new WebsocketProvider('ws://server', name, doc, { connect: false }),
     /pass disableBc: true/,
   ],
+  [
+    (name, doc) => {
+      const options = { connect: false, disableBc: true };
+      const provider = new WebsocketProvider('ws://server', name, doc, options);
+      return Object.assign(provider, { unconfirmedUpdates: [] });
+    },
+    /is for Yjs 14.*instead of @y\/websocket/,
+  ],
 ])('Y83a: an unsupported provider is named at once (%#)', async (create, message) => {
   const browser = new SimulatedBrowser();
   browser.wrapFactory = () => () => create;
   browser.add().open('a');
   await browser.sim.run(200);
   expect(browser.errors.splice(0).map(String)).toEqual([expect.stringMatching(message)]);
+});
+
+it('Y74: a provider that connects after its document has closed is disconnected', async () => {
+  const browser = new SimulatedBrowser('y-websocket');
+  // Like y-partyserver's, it first waits for its token.
+  class LateProvider extends WebsocketProvider {
+    override connect() {
+      setTimeout(() => super.connect(), 1000);
+    }
+  }
+  const options = { disableBc: true, WebSocketPolyfill: browser.network.WebSocket };
+  browser.wrapFactory = () => () => (name, doc) => new LateProvider('ws://x', name, doc, options);
+  const [page] = await browser.addReady(1);
+  const document = page.open('a');
+  await browser.sim.run(500);
+  page.close(document);
+  await browser.sim.run(40_000);
+  expect(browser.network.ends).toEqual([]);
 });
 
 it('Y83a: so is an asynchronous factory', async () => {

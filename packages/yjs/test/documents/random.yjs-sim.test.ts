@@ -2,21 +2,26 @@ import { describe, expect, it } from 'vitest';
 import * as Y from 'yjs';
 import { seeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { Dice } from '../../../../test-support/fuzz/dice.ts';
+import { covers, type Edits, editsIn } from '../../src/base/edits.ts';
+import type { OpenDocument } from '../../src/index.ts';
 import { runAs } from '../virtual-platform.ts';
+import { setPhoto, storedCopy } from './helpers.ts';
 import { type Page, SimulatedBrowser, textOf } from './simulated-browser.ts';
 import { DISK_MS } from './simulated-disk.ts';
 import { KINDS, type Kind } from './simulated-server.ts';
 
-/** An insertion of `piece`, or its deletion. */
 interface Edit {
   readonly name: string;
-  readonly piece: string;
   readonly page: Page;
-  readonly isDeletion: boolean;
+  readonly description: string;
+  /** The clocks that it inserts or deletes. */
+  readonly content: Edits;
   readonly at: number;
 }
 
-const piecesIn = (text: string): string[] => text.match(/<\d+>/g) ?? [];
+/** Each ends in a surrogate pair, which a wrong clock would split. */
+const piecesIn = (text: string): string[] => text.match(/<\d+>😀/gu) ?? [];
+const has = (doc: Y.Doc, content: Edits): boolean => covers(Y.snapshot(doc), content);
 
 /** Edits, opens, closes and removes documents in several tabs, through every kind of fault. */
 class Story {
@@ -26,18 +31,18 @@ class Story {
   #names = ['a', 'b', 'c', 'd', 'e', 'f'];
   /** The edits that must reach the server. */
   #edits: Edit[] = [];
-  /** Pieces that somebody has tried to delete. */
-  readonly #deleted = new Set<string>();
   readonly #removed: string[] = [];
   /** The last list that was stored, with what the server had at that time. */
-  #listed = new Map<string, string[]>();
+  #listed = new Map<string, Edits>();
   /** Until then, a tab may hold edits that the disk never got. */
   #diskLagsUntil = 0;
+  #restoreBackup: () => void;
   #count = 0;
 
   constructor(kind: Kind, seed: number) {
     this.#browser = new SimulatedBrowser(kind, seed);
     this.#dice = new Dice(seed);
+    this.#restoreBackup = this.#browser.server.backUp();
   }
 
   async play(): Promise<void> {
@@ -46,7 +51,7 @@ class Story {
     await this.#work(1000);
 
     const faults = Object.entries(this.#faults);
-    for (let step = 0; step < 14; step++) {
+    for (let step = 0; step < 16; step++) {
       const [name, inject] = this.#dice.pick(faults);
       this.log.push(`${browser.sim.now} ${name}, led by ${browser.leader?.id}`);
       await inject();
@@ -86,6 +91,49 @@ class Story {
       await this.#work(this.#dice.below(50));
       this.#browser.network.drop();
     },
+    shutDownServer: async () => {
+      const { server, network } = this.#browser;
+      server.storeMs = this.#dice.pick([0, 1500]);
+      void server.shutDown();
+      await this.#work(this.#dice.below(2500));
+      network.drop();
+    },
+    loadLate: () => {
+      const maxMs = this.#dice.pick([1, 300, 6000]);
+      this.#browser.server.loadMs = () => this.#dice.below(maxMs);
+    },
+    dropEdits: async () => {
+      this.#browser.server.isLocked = true;
+      await this.#work(this.#dice.pick([0, 500, 5000]));
+      this.#browser.server.isLocked = false;
+    },
+    backUp: () => {
+      this.#restoreBackup = this.#browser.server.backUp();
+    },
+    restore: async () => {
+      // What neither the disk nor the server has is gone, and so are the edits that build on it.
+      if (this.#browser.sim.now < this.#diskLagsUntil) return;
+      this.#browser.goOffline();
+      await this.#work(1500);
+
+      // Confirmed edits return only once their document is opened or listed again.
+      this.#edits = this.#edits.filter((edit) => !this.#isOnServer(edit));
+      this.#listed.clear();
+      this.#restoreBackup();
+      this.#goOnline({ hasEvent: false });
+    },
+    throttle: () => this.#browser.network.throttle(this.#dice.pick([Infinity, 50_000, 500])),
+    paste: () => {
+      const page = this.#dice.pick(this.#browser.awake);
+      const name = this.#dice.pick(this.#names);
+      const document = page.open(name);
+      const bytes = this.#dice.pick([60_000, 200_000]);
+      this.#edit(page, document, `paste of ${bytes}`, () => setPhoto(page, document, bytes));
+      if (this.#dice.once(2)) page.close(document);
+    },
+    limitPayload: () => {
+      this.#browser.server.maxPayload = this.#dice.pick([Infinity, 50_000]);
+    },
     judge: () => {
       const { server, network } = this.#browser;
       server.verdicts.clear();
@@ -103,10 +151,9 @@ class Story {
     },
     clearSiteData: async () => {
       // An open document outlives the clearing.
-      const isOpen = ({ page, name, piece, isDeletion }: Edit) =>
+      const isOpen = ({ page, name, content }: Edit) =>
         this.#browser.pages.has(page.id) &&
-        !isDeletion &&
-        [...page.documents].some(([open, each]) => each === name && textOf(open).includes(piece));
+        [...page.documents].some(([{ doc }, each]) => each === name && has(doc, content));
       this.#edits = this.#edits.filter(isOpen);
       this.#listed.clear();
       await this.#browser.clearSiteData();
@@ -123,15 +170,7 @@ class Story {
       await this.#browser.settle(this.#dice.pick(this.#browser.awake).notes.remove(name));
       if (isRecorded) this.#removed.push(name);
     },
-    list: async () => {
-      const { server, awake } = this.#browser;
-      const texts = this.#names.map((name) => [name, server.text(name)] as const);
-      const stored = this.#dice.pick(awake).notes.keepOffline(Object.fromEntries(texts));
-      await this.#browser.settle(stored).then(
-        () => (this.#listed = new Map(texts.map(([name, text]) => [name, piecesIn(text)]))),
-        (error) => expect(error.message).toContain('QuotaExceededError'),
-      );
-    },
+    list: () => this.#list(),
     logOut: async () => {
       const browser = this.#browser;
       const forgotten = browser.settle(this.#dice.pick(browser.awake).notes.forget());
@@ -145,6 +184,20 @@ class Story {
       for (const page of browser.awake) page.notes.reopen();
     },
   };
+
+  async #list(): Promise<void> {
+    const { server, awake } = this.#browser;
+    const listed = new Map(this.#names.map((name) => [name, Y.snapshot(server.document(name))]));
+    const versions = [...listed].map(([name, content]) => [
+      name,
+      Y.encodeSnapshot(content).toHex(),
+    ]);
+    const stored = this.#dice.pick(awake).notes.keepOffline(Object.fromEntries(versions));
+    await this.#browser.settle(stored).then(
+      () => (this.#listed = listed),
+      (error) => expect(error.message).toContain('QuotaExceededError'),
+    );
+  }
 
   async #work(ms: number): Promise<void> {
     const { sim } = this.#browser;
@@ -164,22 +217,27 @@ class Story {
     }
 
     const [document, name] = dice.pick(open);
-    const edit = { name, page, at: this.#browser.sim.now, piece: `<${++this.#count}>` };
+    const piece = `<${++this.#count}>😀`;
     const own = piecesIn(textOf(document));
     if (dice.once(8)) {
-      this.#browser.server.document(name).getText().insert(0, edit.piece);
+      this.#browser.server.document(name).getText().insert(0, piece);
     } else if (own.length > 0 && dice.once(5)) {
-      const piece = dice.pick(own);
-      const index = textOf(document).indexOf(piece);
-      runAs(page.id, () => document.doc.getText().delete(index, piece.length));
-      this.#deleted.add(piece);
-      this.#edits = this.#edits.filter((each) => each.piece !== piece);
-      this.#edits.push({ ...edit, piece, isDeletion: true });
+      const old = dice.pick(own);
+      const remove = () => document.doc.getText().delete(textOf(document).indexOf(old), old.length);
+      this.#edit(page, document, `deletion of ${old}`, () => runAs(page.id, remove));
     } else {
-      page.write(document, edit.piece);
-      this.#edits.push({ ...edit, isDeletion: false });
+      this.#edit(page, document, `insertion of ${piece}`, () => page.write(document, piece));
     }
     if (dice.once(4)) page.close(document);
+  }
+
+  #edit(page: Page, document: OpenDocument, description: string, act: () => void): void {
+    const edit = { name: page.documents.get(document) as string, page, description };
+    const at = this.#browser.sim.now;
+    document.doc.once('update', (update) => {
+      this.#edits.push({ ...edit, at, content: editsIn(update) });
+    });
+    act();
   }
 
   async #end({ isCrash }): Promise<void> {
@@ -202,19 +260,13 @@ class Story {
 
   /** Stops expecting the edits that qualify, and that neither the disk nor the server has. */
   #excuse(qualifies: (edit: Edit) => boolean): void {
-    const { disk, server } = this.#browser;
-    const texts = new Map<string, string>();
+    const kept = new Map<string, Edits>();
     for (const name of this.#names) {
-      const doc = new Y.Doc();
-      Y.applyUpdate(doc, Y.encodeStateAsUpdate(server.document(name)));
-      for (const { key, value } of [...disk.rows('copies'), ...disk.rows('edits')]) {
-        if (key[0] === name) Y.applyUpdate(doc, value);
-      }
-      texts.set(name, doc.getText().toString());
+      const doc = storedCopy(this.#browser, name);
+      Y.applyUpdate(doc, Y.encodeStateAsUpdate(this.#browser.server.document(name)));
+      kept.set(name, Y.snapshot(doc));
     }
-    // A deleted piece can be absent merely because its insertion is still on its way.
-    const isSafe = ({ name, piece, isDeletion }: Edit) =>
-      !isDeletion && texts.get(name)?.includes(piece);
+    const isSafe = ({ name, content }: Edit) => covers(kept.get(name) as Edits, content);
     this.#edits = this.#edits.filter((edit) => isSafe(edit) || !qualifies(edit));
   }
 
@@ -239,7 +291,9 @@ class Story {
 
   #heal(): void {
     this.#browser.server.verdicts.clear();
+    this.#browser.server.maxPayload = Infinity;
     this.#browser.login = 'ann';
+    this.#browser.network.throttle(this.#dice.pick([Infinity, 50_000]));
     this.#browser.network.drop();
     this.#setDiskFull(false);
   }
@@ -264,7 +318,11 @@ class Story {
     const browser = this.#browser;
     const { sim, server } = browser;
     this.#goOnline({ hasEvent: false });
-    await this.#run(100_000);
+    // A second round finds a status that does not last.
+    for (let count = 0, idleCount = 0; count < 15 && idleCount < 2; count++) {
+      await this.#run(10_000);
+      idleCount = browser.awake.every(isIdle) ? idleCount + 1 : 0;
+    }
 
     expect(this.#edits.filter((edit) => !this.#isOnServer(edit)).map(describeEdit)).toEqual([]);
     for (const page of browser.awake) {
@@ -278,6 +336,11 @@ class Story {
       }
     }
 
+    for (const name of this.#names) {
+      const texts = [server.text(name), storedCopy(browser, name).getText().toString()];
+      for (const text of texts) expect(piecesIn(text).join('')).toBe(text);
+    }
+
     const foreign = server.frames.filter(({ login }) => login !== 'ann');
     expect(foreign.flatMap(({ text }) => piecesIn(text))).toEqual([]);
     const open = browser.awake.flatMap((page) => [...page.documents.values()]);
@@ -288,11 +351,10 @@ class Story {
     browser.goOffline();
     for (const page of browser.awake) browser.end(page);
     const page = browser.add();
-    for (const [name, pieces] of this.#listed) {
+    for (const [name, content] of this.#listed) {
       const document = page.open(name);
       await browser.settle(document.whenLoaded);
-      const expected = pieces.filter((piece) => !this.#deleted.has(piece));
-      expect(piecesIn(textOf(document)), name).toEqual(expect.arrayContaining(expected));
+      expect(has(document.doc, content), `${name} is not the listed version`).toBe(true);
     }
     await sim.run(100);
   }
@@ -321,32 +383,44 @@ class Story {
   #checkStatus(page: Page): void {
     const { server, sim } = this.#browser;
     const { notUploaded, statusOf } = page.snapshot;
+    const snapshots = new Map<string, Edits>();
+    const isOnServer = (name: string, content: Edits) =>
+      covers(
+        snapshots.getOrInsertComputed(name, () => Y.snapshot(server.document(name))),
+        content,
+      );
+
     for (const edit of this.#edits) {
+      const { name, content } = edit;
       const isUntrue =
-        edit.page === page && !notUploaded.includes(edit.name) && !this.#isOnServer(edit);
+        edit.page === page && !notUploaded.includes(name) && !isOnServer(name, content);
       if (isUntrue) throw new Error(`${describeEdit(edit)} is not listed ${sim.where()}`);
     }
 
     for (const [document, name] of page.documents) {
       if (statusOf(name) !== 'synced' || !this.#names.includes(name)) continue;
-      const text = server.text(name);
-      const lacks = (piece: string) => !text.includes(piece) && !this.#deleted.has(piece);
-      const piece = piecesIn(textOf(document)).find(lacks);
-      if (piece) throw new Error(`${page.id} calls ${name} synced with ${piece} ${sim.where()}`);
+      if (isOnServer(name, Y.snapshot(document.doc))) continue;
+      const texts = `${textOf(document)} against ${server.text(name)}`;
+      throw new Error(`${page.id} calls ${name} synced with ${texts} ${sim.where()}`);
     }
   }
 
-  #isOnServer({ name, piece, isDeletion }: Edit): boolean {
-    return this.#browser.server.text(name).includes(piece) !== isDeletion;
+  #isOnServer({ name, content }: Edit): boolean {
+    return has(this.#browser.server.document(name), content);
   }
 }
 
-const describeEdit = ({ name, piece, page, isDeletion, at }: Edit): string =>
-  `${page.id}'s ${isDeletion ? 'deletion' : 'insertion'} of ${piece} in ${name} at ${at}`;
+function isIdle({ snapshot, documents }: Page): boolean {
+  const names = [...documents.values(), ...snapshot.notUploaded, ...snapshot.notDownloaded];
+  return !snapshot.storageError && names.every((name) => snapshot.statusOf(name) === 'synced');
+}
+
+const describeEdit = ({ name, page, description, at }: Edit): string =>
+  `${page.id}'s ${description} in ${name} at ${at}`;
 
 describe.each(KINDS)('with %s', (kind) => {
   it.each(seeds(6))(
-    'Y70, Y71, Y74, Y79: every edit ends on the server, and no status is untrue (seed %i)',
+    'Y70, Y71, Y74, Y79, Y85: every edit ends on the server, and no status is untrue (seed %i)',
     async (seed) => {
       const story = new Story(kind, seed);
       await story.play().catch((error) => {

@@ -96,6 +96,7 @@ export class SimulatedBrowser {
   readonly pages = new Map<string, Page>();
   /** What has been reported as uncaught or logged. The test must take out what it expects. */
   readonly errors: unknown[] = [];
+  readonly warnings: string[] = [];
   /** The providers that have not been destroyed. */
   readonly providers = new Set<unknown>();
   login = 'ann';
@@ -121,6 +122,7 @@ export class SimulatedBrowser {
     vi.stubGlobal('MessageChannel', ChannelOfTab);
     vi.stubGlobal('indexedDB', this.disk.indexedDB);
     vi.stubGlobal('IDBKeyRange', this.disk.IDBKeyRange);
+    vi.spyOn(console, 'warn').mockImplementation((text) => this.warnings.push(text));
     vi.stubGlobal('reportError', (error) => this.errors.push(error));
     vi.stubGlobal('addEventListener', (type, listener, options) => {
       const tab = currentTab();

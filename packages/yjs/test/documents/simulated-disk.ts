@@ -14,6 +14,7 @@ export class SimulatedDisk {
   isUnreadable = false;
   /** How many rows have been written or read. */
   rowCount = 0;
+  writtenBytes = 0;
   readonly IDBKeyRange = {
     bound: (low, high, _isLowOpen, isHighOpen) => ({
       includes: (key) => compare(key, low) >= 0 && compare(key, high) < (isHighOpen ? 0 : 1),
@@ -52,6 +53,12 @@ export class SimulatedDisk {
     return [...this.databases.values()].flatMap((tables) => [
       ...(tables.get(table)?.values() ?? []),
     ]);
+  }
+
+  /** The size of the documents' rows. */
+  get storedBytes(): number {
+    const rows = [...this.rows('copies'), ...this.rows('edits')];
+    return rows.reduce((sum, { value }) => sum + value.length, 0);
   }
 
   #open(name: string) {
@@ -131,6 +138,7 @@ export class SimulatedDisk {
             const row = structuredClone({ key, value });
             isOverQuota ||= this.isFull || value.length > this.roomBytes;
             this.rowCount += 1;
+            this.writtenBytes += value.length ?? 0;
             return request(() => void table.set(idOf(key), row));
           },
         };

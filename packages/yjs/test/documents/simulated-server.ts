@@ -1,15 +1,19 @@
 // The real servers and providers, on a simulated network.
 import { HocuspocusProvider, HocuspocusProviderWebsocket } from '@hocuspocus/provider';
 import { Hocuspocus } from '@hocuspocus/server';
-import { docs, getYDoc, setupWSConnection } from '@y/websocket-server/utils';
+import { docs, getYDoc, setPersistence, setupWSConnection } from '@y/websocket-server/utils';
+import * as decoding from 'lib0/decoding';
 import { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
 import type { DocumentsFactory } from '../../src/index.ts';
 import { type ServerEnd, serveHocuspocus } from '../socket/network.ts';
+import { runAs } from '../virtual-platform.ts';
 
 /** `hocuspocus-plain` has no `sessionAwareness`, and `silent` is a y-websocket without echoes. */
 export const KINDS = ['y-websocket', 'hocuspocus', 'hocuspocus-plain', 'silent'] as const;
 export type Kind = (typeof KINDS)[number];
+
+const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 export class SimulatedServer {
   readonly verdicts = new Map<string, 'read' | 'deny'>();
@@ -19,28 +23,37 @@ export class SimulatedServer {
   readonly frames: { login: string; text: string }[] = [];
   /** More options for each `HocuspocusProvider`. */
   providerOptions = {};
+  /** How long the store takes to read a document. y-websocket answers meanwhile. */
+  loadMs = (): number => 0;
+  /** How long Hocuspocus takes to unload a document. */
+  storeMs = 0;
+  /** Whether y-websocket replaces a stored document with one that it has yet to load. */
+  overwrites = false;
+  /** Drops edits without a word, as y-partyserver does while a document is locked. */
+  isLocked = false;
+  maxPayload = Infinity;
   readonly #kind: Kind;
-  readonly #hocuspocus: Hocuspocus;
-  readonly #documents = new Map<string, Y.Doc>();
+  #hocuspocus = this.#startHocuspocus();
+  /** The store, which gets each edit immediately. */
+  #documents = new Map<string, Y.Doc>();
 
   constructor(kind: Kind) {
     this.#kind = kind;
-    this.#hocuspocus = new Hocuspocus({
-      quiet: true,
-      flushDelay: false,
-      onAuthenticate: async ({ documentName, requestParameters, connectionConfig }) => {
-        const verdict = this.#judge(documentName, requestParameters);
-        // Without a message, Hocuspocus logs nothing.
-        if (verdict === 'deny') return Promise.reject({ reason: 'denied' });
-        connectionConfig.readOnly = verdict === 'read';
-      },
-      onLoadDocument: async ({ document, documentName }) => {
-        const stored = this.document(documentName);
-        const copy = (update: Uint8Array) => Y.applyUpdate(document, update);
-        copy(Y.encodeStateAsUpdate(stored));
-        stored.on('update', copy);
+    const loaded = new WeakSet<Y.Doc>();
+    setPersistence({
+      provider: null,
+      bindState: async (name, document) => {
+        const delayMs = this.loadMs();
+        const stored = this.document(name);
         document.on('update', (update) => Y.applyUpdate(stored, update));
-        document.on('destroy', () => stored.off('update', copy));
+        if (delayMs > 0) await sleep(delayMs);
+        if (docs.get(name) !== document && delayMs > 0) return;
+        follow(stored, document);
+        loaded.add(document);
+      },
+      writeState: async (name, document) => {
+        if (!this.overwrites || loaded.has(document)) return;
+        this.#documents.set(name, load(Y.encodeStateAsUpdate(document)));
       },
     });
   }
@@ -49,12 +62,9 @@ export class SimulatedServer {
     const url = new URL(end.url);
     const login = url.searchParams.get('login') ?? '';
     end.on('message', (data) => this.frames.push({ login, text: Buffer.from(data).toString() }));
-    if (this.#kind.startsWith('hocuspocus')) {
-      serveHocuspocus(this.#hocuspocus, end);
-      return;
-    }
 
-    const verdict = this.#judge(url.pathname.slice(1), url.searchParams);
+    const isHocuspocus = this.#kind.startsWith('hocuspocus');
+    const verdict = isHocuspocus ? undefined : this.#judge(url.pathname.slice(1), url.searchParams);
     if (verdict === 'deny') {
       end.close(4403);
       return;
@@ -67,23 +77,45 @@ export class SimulatedServer {
       if (!isEcho || this.#kind !== 'silent') send(data);
     };
     end.emit = (type, ...values) => {
-      const [kind, step] = type === 'message' ? values[0] : [];
-      if (verdict === 'read' && kind === 0 && step !== 0) return true;
+      if (type === 'message' && values[0].length > this.maxPayload) {
+        end.close(1009);
+        return true;
+      }
+      const isDropping = verdict === 'read' || this.isLocked;
+      if (type === 'message' && isDropping && isEdit(values[0], isHocuspocus)) return true;
       isHandling = true;
       emit(type, ...values);
       isHandling = false;
       return true;
     };
-    setupWSConnection(end as never, { url: url.pathname } as never);
+
+    if (isHocuspocus) serveHocuspocus(this.#hocuspocus, end);
+    else setupWSConnection(end as never, { url: url.pathname } as never);
   }
 
   /** Closes each document, as Hocuspocus does before it shuts down. */
-  closeDocuments(): void {
-    this.#hocuspocus.closeConnections();
+  closeDocuments(name?: string): void {
+    this.#hocuspocus.closeConnections(name);
+  }
+
+  /** Resolves once Hocuspocus could exit. New sockets reach its successor. */
+  shutDown(): Promise<void> {
+    const stopping = this.#hocuspocus;
+    this.#hocuspocus = this.#startHocuspocus();
+    return runAs('', () => stopping.destroy());
+  }
+
+  /** Returns a function that restores the store. Close every socket before you call that. */
+  backUp(): () => void {
+    const states = [...this.#documents].map(([name, doc]) => [name, Y.encodeStateAsUpdate(doc)]);
+    return () => {
+      this.#documents = new Map(states.map(([name, state]) => [name, load(state)]));
+      this.#hocuspocus = this.#startHocuspocus();
+      docs.clear();
+    };
   }
 
   document(name: string): Y.Doc {
-    if (!this.#kind.startsWith('hocuspocus')) return getYDoc(name) as unknown as Y.Doc;
     return this.#documents.getOrInsertComputed(name, () => new Y.Doc());
   }
 
@@ -125,10 +157,54 @@ export class SimulatedServer {
 
   close(): void {
     docs.clear();
+    setPersistence(null);
+  }
+
+  #startHocuspocus(): Hocuspocus {
+    return new Hocuspocus({
+      quiet: true,
+      flushDelay: false,
+      onAuthenticate: async ({ documentName, requestParameters, connectionConfig }) => {
+        const verdict = this.#judge(documentName, requestParameters);
+        // Without a message, Hocuspocus logs nothing.
+        if (verdict === 'deny') return Promise.reject({ reason: 'denied' });
+        connectionConfig.readOnly = verdict === 'read';
+      },
+      onLoadDocument: async ({ document, documentName }) => {
+        const delayMs = this.loadMs();
+        const stored = this.document(documentName);
+        if (delayMs > 0) await sleep(delayMs);
+        follow(stored, document);
+        document.on('update', (update) => Y.applyUpdate(stored, update));
+      },
+      beforeUnloadDocument: async () => {
+        if (this.storeMs > 0) await sleep(this.storeMs);
+      },
+    });
   }
 
   #judge(name: string, query: URLSearchParams) {
     this.attempts.push(name);
     return query.get('login') === query.get('user') ? this.verdicts.get(name) : 'deny';
   }
+}
+
+function load(state: Uint8Array): Y.Doc {
+  const doc = new Y.Doc();
+  Y.applyUpdate(doc, state);
+  return doc;
+}
+
+/** Loads a stored document, and passes on the edits that a test makes to it. */
+function follow(stored: Y.Doc, document: Y.Doc): void {
+  const copy = (update: Uint8Array) => Y.applyUpdate(document, update);
+  copy(Y.encodeStateAsUpdate(stored));
+  stored.on('update', copy);
+  document.on('destroy', () => stored.off('update', copy));
+}
+
+function isEdit(frame: Uint8Array, isAddressed: boolean): boolean {
+  const decoder = decoding.createDecoder(frame);
+  if (isAddressed) decoding.readVarString(decoder);
+  return decoding.readVarUint(decoder) === 0 && decoding.readVarUint(decoder) !== 0;
 }

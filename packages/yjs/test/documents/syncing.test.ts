@@ -1,12 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
 import * as Y from 'yjs';
 import { runAs } from '../virtual-platform.ts';
+import { listOf, numbered } from './helpers.ts';
 import { type Page, SimulatedBrowser, textOf } from './simulated-browser.ts';
 import { KINDS } from './simulated-server.ts';
-
-const numbered = (count: number) => Array.from({ length: count }, (_, index) => `d${index}`);
-const listOf = (names: string[], version = 1) =>
-  Object.fromEntries(names.map((name) => [name, version]));
 
 describe.each(KINDS)('with %s', (kind) => {
   it('Y70, Y71: tabs see each other offline, and a closed document is uploaded once', async () => {
@@ -27,10 +24,12 @@ describe.each(KINDS)('with %s', (kind) => {
     await sim.runUntil(() => server.text('a') === '<milk>', { withinMs: 1000 });
     await sim.runUntil(() => second.snapshot.statusOf('a') === 'synced', { withinMs: 2000 });
     expect(server.frames.filter(({ text }) => text.includes('<milk>'))).toHaveLength(1);
-    expect([browser.providers.size, browser.disk.rows('edits')]).toEqual([0, []]);
+    expect(browser.disk.rows('edits')).toEqual([]);
+    // After an empty answer, y-websocket's server gets time to load the document (Y84).
+    expect(browser.providers.size).toBe(kind.startsWith('hocuspocus') ? 0 : 1);
 
     await sim.run(11_000);
-    expect(browser.network.open).toEqual([]);
+    expect([browser.providers.size, browser.network.open]).toEqual([0, []]);
   });
 
   it('Y71: a deletion stays listed until the server has it', async () => {
@@ -55,7 +54,7 @@ describe.each(KINDS)('with %s', (kind) => {
     const browser = new SimulatedBrowser(kind);
     const { sim, server } = browser;
     const names = numbered(20);
-    for (const name of names) server.document(name).getText().insert(0, name);
+    for (const name of [...names, 'zebra']) server.document(name).getText().insert(0, name);
     browser.goOffline();
     const [page] = await browser.addReady(1);
     await browser.settle(page.notes.keepOffline(listOf(names)));

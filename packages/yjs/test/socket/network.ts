@@ -2,6 +2,7 @@ import { EventEmitter } from 'node:events';
 import type { Simulation } from '@doyen/core/testing';
 import type { Hocuspocus } from '@hocuspocus/server';
 import { currentTab, runAs } from '../virtual-platform.ts';
+import { Link } from './link.ts';
 
 /** The server's end of a simulated WebSocket, with the part of `ws` that servers use. */
 export class ServerEnd extends EventEmitter {
@@ -20,16 +21,17 @@ export class ServerEnd extends EventEmitter {
 
   send(data: string | Uint8Array): void {
     const copy = typeof data === 'string' ? data : data.slice().buffer;
-    this.#client.receive(new MessageEvent('message', { data: copy }));
+    this.#client.receive(new MessageEvent('message', { data: copy }), data.length);
   }
 
   ping(): void {
-    this.emit('pong');
+    this.#client.afterRoundTrip(() => this.emit('pong'));
   }
 
   close(code = 1005): void {
     if (this.readyState !== 1) return;
     this.readyState = 3;
+    this.#client.drain(code === 1006 ? 0 : DRAIN_MS);
     this.#client.receive(Object.assign(new Event('close'), { code, reason: '', wasClean: true }));
     this.emit('close', code, Buffer.alloc(0));
   }
@@ -50,6 +52,8 @@ export class Network {
   state: 'up' | 'down' | 'silent' = 'up';
   /** Every connection so far. */
   readonly ends: ServerEnd[] = [];
+  readonly uplink: Link;
+  readonly downlink: Link;
   readonly sim: Simulation;
   readonly serve: (end: ServerEnd) => void;
   readonly WebSocket: typeof WebSocket;
@@ -57,6 +61,8 @@ export class Network {
   constructor(sim: Simulation, serve: (end: ServerEnd) => void) {
     this.sim = sim;
     this.serve = serve;
+    this.uplink = new Link(sim);
+    this.downlink = new Link(sim);
     const network = this;
     this.WebSocket = class extends ClientEnd {
       constructor(url: string) {
@@ -68,6 +74,12 @@ export class Network {
   /** The open connections of the cluster's members. */
   get open(): ServerEnd[] {
     return this.ends.filter(({ readyState, tab }) => readyState === 1 && tab !== '');
+  }
+
+  /** Limits each direction. */
+  throttle(bytesPerSecond: number): void {
+    this.uplink.bytesPerSecond = bytesPerSecond;
+    this.downlink.bytesPerSecond = bytesPerSecond;
   }
 
   /** Ends the connections of one tab, or all. */
@@ -117,7 +129,7 @@ class ClientEnd extends EventTarget {
   send(data: string | Uint8Array): void {
     if (this.readyState !== 1) return;
     const copy = typeof data === 'string' ? data : data.slice();
-    this.#network.carry('', () => {
+    this.#upload(copy.length, () => {
       if (this.#server?.readyState === 1) this.#server.emit('message', copy);
     });
   }
@@ -125,10 +137,39 @@ class ClientEnd extends EventTarget {
   close(): void {
     if (this.readyState >= 2) return;
     this.readyState = 2;
-    this.#network.carry('', () => this.#server?.close());
+    const { uplink, sim } = this.#network;
+    if (uplink.isBusy(this)) void sim.sleep(DRAIN_MS).then(() => this.#server?.close(1006));
+    this.#upload(0, () => this.#server?.close());
   }
 
-  receive(event: Event): void {
+  /** A ping waits behind other messages, in both directions. */
+  afterRoundTrip(act: () => void): void {
+    const { uplink, downlink } = this.#network;
+    downlink.send(this, 0, () => uplink.send(this, 0, act));
+  }
+
+  /** The server has closed the socket. What it had sent keeps arriving for this long. */
+  drain(ms: number): void {
+    const { uplink, downlink, sim } = this.#network;
+    uplink.cut(this);
+    if (ms === 0) downlink.cut(this);
+    if (!downlink.isBusy(this)) return;
+
+    void sim.sleep(ms).then(() => {
+      downlink.cut(this);
+      this.receive(Object.assign(new Event('close'), { code: 1006, reason: '', wasClean: false }));
+    });
+  }
+
+  receive(event: Event, bytes = 0): void {
+    this.#network.downlink.send(this, bytes, () => this.#deliver(event));
+  }
+
+  #upload(bytes: number, arrive: () => void): void {
+    this.#network.uplink.send(this, bytes, () => this.#network.carry('', arrive));
+  }
+
+  #deliver(event: Event): void {
     this.#network.carry(this.tab, () => {
       if (this.readyState === 3 || (this.readyState === 2 && event.type !== 'close')) return;
       if (event.type === 'open') this.readyState = 1;
@@ -140,3 +181,5 @@ class ClientEnd extends EventTarget {
 }
 
 const LATENCY_MS = 15;
+/** Closing a socket cancels nothing until the closing handshake times out, as in Chromium. */
+const DRAIN_MS = 20_000;

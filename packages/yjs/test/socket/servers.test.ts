@@ -1,11 +1,12 @@
 // Servers that differ from the reference one, and networks that fail without a sign.
+import { Hocuspocus } from '@hocuspocus/server';
 import * as decoding from 'lib0/decoding';
 import * as encoding from 'lib0/encoding';
 import { describe, expect, it } from 'vitest';
 import * as sync from 'y-protocols/sync';
 import type { WebsocketProvider } from 'y-websocket';
 import * as Y from 'yjs';
-import type { ServerEnd } from './network.ts';
+import { type ServerEnd, serveHocuspocus } from './network.ts';
 import { cursorsOf, type Editor, SimulatedOffice, textOf } from './simulated-office.ts';
 
 function documentWith(text: string): Y.Doc {
@@ -261,4 +262,19 @@ it('Y31: text and custom frames are passed on, and wait for a failover', async (
   socket.send('hello');
   await sim.run(1000);
   expect(received).toEqual([7, 're: hello']);
+});
+
+it('Y34: a new tab keeps no Hocuspocus server from exiting', async () => {
+  const office = new SimulatedOffice({ protocol: 'hocuspocus' });
+  const beforeUnloadDocument = () => office.sim.sleep(1500);
+  const server = new Hocuspocus({ quiet: true, flushDelay: false, beforeUnloadDocument });
+  office.serve = (end) => serveHocuspocus(server, end);
+  await office.openAll('ann');
+
+  office.network.state = 'down';
+  let hasExited = false;
+  void server.destroy().then(() => (hasExited = true));
+  await office.sim.run(100);
+  office.open('bob', { room: 'other' });
+  await office.sim.runUntil(() => hasExited, { withinMs: 3000 });
 });

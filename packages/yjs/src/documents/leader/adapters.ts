@@ -8,7 +8,13 @@ import type { ServerProvider } from '../types.ts';
 
 export interface Adapter {
   readonly provider: ServerProvider;
+  /** Whether the provider opens a socket, instead of using the factory's. */
+  readonly hasOwnSocket: boolean;
+  /** Whether the server may answer with an empty document while it is still loading. */
+  readonly answersEarly: boolean;
   isOpen(): boolean;
+  /** Makes the provider wait as long for the next message as if one had just arrived. */
+  restartTimeout(): void;
   /** Whether the server has said that it will reject edits. */
   isReadOnly(): boolean;
   /** Makes the server show what it has. */
@@ -17,8 +23,8 @@ export interface Adapter {
 }
 
 export interface AdapterListener {
-  /** Gets a sync message from the server, starting at its step. May throw if that is malformed. */
-  onSync(decoder: decoding.Decoder): void;
+  /** Gets a sync message from the server. May throw if that is malformed. */
+  onSync(step: number, body: Uint8Array): void;
   /** The socket has closed, and the provider will reconnect. */
   onClose(code: number | undefined): void;
   onFailure(failure: 'refused' | 'closed'): void;
@@ -27,8 +33,13 @@ export interface AdapterListener {
 interface HocuspocusProvider extends ServerProvider {
   readonly effectiveName: string;
   readonly authorizedScope?: string;
+  readonly manageSocket: boolean;
   readonly configuration: {
-    readonly websocketProvider: { readonly status: string; readonly webSocket: WebSocket | null };
+    readonly websocketProvider: {
+      readonly status: string;
+      readonly webSocket: WebSocket | null;
+      lastMessageReceived: number;
+    };
   };
   send: () => void;
   on(event: 'message', listener: (data: { event: MessageEvent }) => void): void;
@@ -43,9 +54,11 @@ interface HocuspocusProvider extends ServerProvider {
 interface WebsocketProvider extends ServerProvider {
   readonly ws: WebSocket | null;
   readonly disableBc: boolean;
+  wsLastMessageReceived: number;
   on(event: 'status', listener: (data: { status: string }) => void): void;
   on(event: 'connection-close', listener: (event: CloseEvent | null) => void): void;
   connect(): void;
+  disconnect(): void;
 }
 
 /** @throws TypeError if the provider is not supported. */
@@ -57,12 +70,19 @@ export function adapt(provider: ServerProvider, listener: AdapterListener): Adap
   }
 
   const isWebsocket = hasMethods(provider, 'connectBc') && 'ws' in provider;
-  if (isWebsocket && (provider as WebsocketProvider).disableBc) {
+  const isForYjs14 = isWebsocket && 'unconfirmedUpdates' in provider;
+  if (isWebsocket && !isForYjs14 && (provider as WebsocketProvider).disableBc) {
     return adaptWebsocket(provider as WebsocketProvider, listener);
   }
 
   if (hasMethods(provider, 'destroy')) provider.destroy();
   if (isHocuspocus) throw outdatedHocuspocusError('sharedDocuments()');
+  if (isForYjs14) {
+    throw new TypeError(
+      'sharedDocuments(): this WebsocketProvider is for Yjs 14, but the documents are Yjs 13. Import it from y-websocket instead of @y/websocket.',
+    );
+  }
+
   const kind = Object(provider) === provider ? provider.constructor?.name : formatValue(provider);
   throw new TypeError(
     isWebsocket
@@ -83,13 +103,20 @@ function adaptHocuspocus(provider: HocuspocusProvider, listener: AdapterListener
 
   provider.on('message', ({ event }) => read(event, listener, { isAddressed: true }));
   provider.on('authenticationFailed', () => fail('refused'));
-  provider.on('outgoingMessage', () => (hasSent = true));
+  provider.on('outgoingMessage', () => {
+    hasSent = true;
+    // The socket's timeout starts only at its first message, for which it would wait forever.
+    if (isOpen()) socket.lastMessageReceived ||= Date.now();
+  });
   provider.on('close', ({ event }) => {
     hasSent = false;
     if (event?.reason === 'provider_initiated') {
       // This answers the previous provider's goodbye, which may have swallowed this one's login.
       listener.onClose(undefined);
       void provider.sendToken().then(() => provider.startSync());
+    } else if (event?.reason === 'Connection Timeout') {
+      // The server closes each document before it drops a silent socket, and has refused nothing.
+      listener.onClose(undefined);
     } else if (socket.status === 'connected' && event?.code === NORMAL_CLOSURE) {
       fail('closed');
     } else {
@@ -101,7 +128,10 @@ function adaptHocuspocus(provider: HocuspocusProvider, listener: AdapterListener
 
   return {
     provider,
+    hasOwnSocket: provider.manageSocket,
+    answersEarly: false,
     isOpen,
+    restartTimeout: () => (socket.lastMessageReceived = Date.now()),
     isReadOnly: () => provider.authorizedScope === 'readonly',
     // The server answers with its own state vector.
     requestSync: () => provider.forceSync(),
@@ -128,7 +158,10 @@ function adaptWebsocket(provider: WebsocketProvider, listener: AdapterListener):
 
   return {
     provider,
+    hasOwnSocket: true,
+    answersEarly: true,
     isOpen: () => provider.ws?.readyState === OPEN,
+    restartTimeout: () => (provider.wsLastMessageReceived = Date.now()),
     isReadOnly: () => false,
     requestSync(stateVector) {
       const request = encoding.encode((encoder) => {
@@ -142,6 +175,8 @@ function adaptWebsocket(provider: WebsocketProvider, listener: AdapterListener):
       callGuarded(() => provider.destroy());
       // The provider leaves this running, with its timer.
       provider.awareness?.destroy();
+      // y-partyserver's provider connects once it has its token, which may be the next user's.
+      provider.on('status', ({ status }) => status === 'connecting' && provider.disconnect());
     },
   };
 }
@@ -155,7 +190,8 @@ function read(event: MessageEvent, listener: AdapterListener, frame: { isAddress
   try {
     const decoder = decoding.createDecoder(new Uint8Array(event.data));
     if (frame.isAddressed) decoding.readVarString(decoder);
-    if (decoding.readVarUint(decoder) === SYNC) listener.onSync(decoder);
+    if (decoding.readVarUint(decoder) !== SYNC) return;
+    listener.onSync(decoding.readVarUint(decoder), decoding.readVarUint8Array(decoder));
   } catch {
     // The provider reads the same frame, and reports it if it is malformed.
   }

@@ -1,18 +1,29 @@
 import { MAX_TURNS, SWEEP_MS } from '../limits.ts';
 import type { Version } from '../store.ts';
+import { Backoff } from './backoff.ts';
+import { type Cut, Transfers } from './transfers.ts';
 
 /**
  * - `refused`: the server has rejected the document.
  * - `read-only`: it sends the document, but rejects its edits.
  * - `closed`: it has closed the document without a verdict, as it also does when it shuts down.
  * - `error`: something has failed on this device.
+ * - `cut`: the socket has closed in the middle of a transfer, which may have been too large.
  */
-export type Failure = 'refused' | 'read-only' | 'closed' | 'error';
+export type Failure =
+  | { readonly type: 'refused' | 'read-only' | 'closed' | 'error' }
+  | ({ readonly type: 'cut' } & Cut);
 
 /** The documents that have work to do, in the order of their turns, and their backoffs. */
 export class Backlog {
   readonly uploads = new Set<string>();
   readonly downloads = new Map<string, Version>();
+  /**
+   * The documents of which the server has lost something, until it takes or rejects that. If this
+   * were stored as an edit, a reader could never upload it, and so never log out.
+   */
+  readonly lost = new Set<string>();
+  readonly transfers: Transfers;
   readonly #backoffs = new Map<string, Backoff>();
   /** How each document's last attempt has failed, until one succeeds. */
   readonly #verdicts = new Map<string, 'refused' | 'closed'>();
@@ -26,6 +37,7 @@ export class Backlog {
 
   constructor(wakeAfter: (ms: number) => void) {
     this.#wakeAfter = wakeAfter;
+    this.transfers = new Transfers(wakeAfter);
   }
 
   /** Replaces the downloads. Those that remain keep their places. */
@@ -35,13 +47,19 @@ export class Backlog {
   }
 
   onFailure(name: string, failure: Failure): void {
+    if (failure.type === 'cut') {
+      this.transfers.onCut(name, failure);
+      return;
+    }
+
     this.#wakeAfter(this.#pauseOf(name).onFailure());
     const backoff = this.#backoffs.get(name) ?? new Backoff(RETRY_MS, MAX_RETRY_MS);
     this.#backoffs.set(name, backoff);
     this.#wakeAfter(backoff.onFailure());
 
-    if (failure === 'error') return;
-    const isFirstClose = failure === 'closed' && !this.#verdicts.has(name);
+    if (failure.type === 'error') return;
+    if (failure.type === 'read-only') this.lost.delete(name);
+    const isFirstClose = failure.type === 'closed' && !this.#verdicts.has(name);
     this.#verdicts.set(name, isFirstClose ? 'closed' : 'refused');
   }
 
@@ -58,6 +76,7 @@ export class Backlog {
   /** Moves a document to the back of its queue. */
   onStalled(name: string): void {
     this.#stallCount += 1;
+    this.transfers.postpone(name);
     const version = this.downloads.get(name);
     if (this.uploads.delete(name)) this.uploads.add(name);
     if (version !== undefined && this.downloads.delete(name)) this.downloads.set(name, version);
@@ -67,25 +86,33 @@ export class Backlog {
   hurry(name?: string): void {
     const backoffs = name === undefined ? this.#backoffs.values() : [this.#backoffs.get(name)];
     for (const backoff of backoffs) backoff?.shorten();
+    if (name !== undefined) this.transfers.hurry(name);
     if (this.#backoffs.size > 0) this.#wakeAfter(RETRY_MS);
   }
 
   forgive(): void {
     this.#stallCount = 0;
     this.#backoffs.clear();
+    this.transfers.forgive();
     this.#pauses = newPauses();
   }
 
   delete(name: string): void {
-    const all = [this.uploads, this.downloads, this.#backoffs, this.#verdicts];
-    for (const each of all) each.delete(name);
+    const queues = [this.uploads, this.downloads, this.lost, this.transfers];
+    for (const each of [...queues, this.#backoffs, this.#verdicts]) each.delete(name);
   }
 
-  /** The documents that may have a turn now. Uploads come first, and downloads last. */
+  /** The large transfers that may have a turn now. */
+  dueTransfers(others: readonly string[]): string[] {
+    const isWanted = (name: string): boolean => this.has(name) || others.includes(name);
+    return this.transfers.large.filter((name) => isWanted(name) && this.#isDue(name));
+  }
+
+  /** The other documents that may have a turn now. Uploads come first, and downloads last. */
   *due(others: readonly string[]): Generator<string> {
     for (const names of [this.uploads, others, this.downloads.keys()]) {
       for (const name of names) {
-        if (!this.isResting(name) && !this.#pauseOf(name).isWaiting) yield name;
+        if (!this.transfers.isLarge(name) && this.#isDue(name)) yield name;
       }
     }
   }
@@ -95,7 +122,7 @@ export class Backlog {
   }
 
   isResting(name: string): boolean {
-    return this.#backoffs.get(name)?.isWaiting ?? false;
+    return this.#backoffs.get(name)?.isWaiting || this.transfers.isResting(name);
   }
 
   isRefused(name: string): boolean {
@@ -112,42 +139,12 @@ export class Backlog {
     return [...this.#verdicts.keys()].filter((name) => this.isRefused(name));
   }
 
+  #isDue(name: string): boolean {
+    return !this.isResting(name) && !this.#pauseOf(name).isWaiting;
+  }
+
   #pauseOf(name: string): Backoff {
     return this.#backoffs.has(name) ? this.#pauses.retry : this.#pauses.first;
-  }
-}
-
-/** An exponential backoff with jitter. It starts over after a long time without failures. */
-class Backoff {
-  readonly #firstMs: number;
-  readonly #maxMs: number;
-  #delayMs = 0;
-  #failedAt = -Infinity;
-  #until = -Infinity;
-
-  constructor(firstMs: number, maxMs: number) {
-    this.#firstMs = firstMs;
-    this.#maxMs = maxMs;
-  }
-
-  /** Returns how long to sleep, which is a little longer than the wait, as a timer can be early. */
-  onFailure(): number {
-    const now = performance.now();
-    const isRecent = now - this.#failedAt < 10 * this.#maxMs;
-    this.#delayMs = isRecent ? Math.min(this.#delayMs * 2, this.#maxMs) : this.#firstMs;
-
-    const waitMs = this.#delayMs * (1 - Math.random() / 4);
-    this.#failedAt = now;
-    this.#until = now + waitMs;
-    return waitMs + 2;
-  }
-
-  shorten(): void {
-    this.#until = Math.min(this.#until, this.#failedAt + this.#firstMs - 2);
-  }
-
-  get isWaiting(): boolean {
-    return performance.now() < this.#until;
   }
 }
 

@@ -1,52 +1,26 @@
-import * as decoding from 'lib0/decoding';
 import type { Awareness } from 'y-protocols/awareness';
-import * as Y from 'yjs';
-import { covers, type Edits, editsIn, union } from '../../base/edits.ts';
-import type { Version } from '../store.ts';
-import { type Adapter, type AdapterListener, STEP_1, STEP_2 } from './adapters.ts';
+import type { Edits } from '../../base/edits.ts';
+import { SWEEP_MS } from '../limits.ts';
+import type { Adapter, AdapterListener } from './adapters.ts';
 import type { Failure } from './backlog.ts';
+import { CHECK_MS, Exchange, type ExchangeOptions } from './exchange.ts';
+import type { Lease } from './providers.ts';
+import type { Receipt } from './receipt.ts';
 
-interface ConnectionOptions {
-  readonly doc: Y.Doc;
-  open(listener: AdapterListener): Adapter;
+interface ConnectionOptions extends ExchangeOptions {
+  open(listener: AdapterListener): Lease;
   unconfirmed(): Edits[];
-  /** The listed version, unless the document has it. */
-  wantedVersion(): Version | undefined;
-  onDownloaded(version: Version): void;
-  onLive(): void;
-  after(ms: number, act: () => void): void;
-  onChange(): void;
+  /** Whether the document is known to have a large transfer to make. */
+  isTransferLarge(): boolean;
+  /** Whether it would be one if the server lacked the whole document. */
+  isDocumentLarge(): boolean;
 }
 
-/** A sync request that the server has yet to answer. */
-interface Question {
-  /** The overdue edits that it asks about. */
-  readonly edits: Edits[];
-  /** The version that was listed before it, which the answer therefore includes. */
-  readonly version: Version | undefined;
-}
-
-/** What is true only until the provider's socket closes. */
-interface Exchange {
-  /** Everything that the server has shown that it has. */
-  receipt: Edits;
-  /** Whether the server has asked for the edits that it lacks, which it does after the login. */
-  hasAsked: boolean;
-  hasAnswered: boolean;
-  question: Question | undefined;
-  isCheckDue: boolean;
-  /** Edits that an answer has lacked, and how many answers in a row have. */
-  missed: { readonly edits: Edits[]; count: number };
-}
-
-/**
- * One provider. An edit counts as confirmed only when the server has sent it back. y-websocket has
- * no acknowledgments, and those of Hocuspocus do not say what they acknowledge, but both servers
- * echo each edit. Any other server is asked for it after a second.
- */
+/** One provider, across its sockets. It finds out how an attempt has failed. */
 export class Connection {
   failure: Failure | undefined;
   readonly #options: ConnectionOptions;
+  readonly #lease: Lease;
   readonly #adapter: Adapter;
   #exchange: Exchange;
   #isFailureReported = false;
@@ -54,39 +28,57 @@ export class Connection {
 
   constructor(options: ConnectionOptions) {
     this.#options = options;
-    this.#exchange = this.#newExchange();
-    this.#adapter = options.open({
-      onSync: (decoder) => this.#onSync(decoder),
+    this.#exchange = new Exchange(options);
+    this.#lease = options.open({
+      onSync: (step, body) => this.#onSync(step, body),
       onClose: (code) => this.#onClose(code),
-      onFailure: (failure) => this.#fail(failure),
+      onFailure: (type) => this.#fail({ type }),
     });
+    this.#adapter = this.#lease.adapter;
   }
 
   /** Asks the server for whatever is still uncertain. Returns a failure, the first time only. */
   review(): Failure | undefined {
     const exchange = this.#exchange;
     const edits = this.#options.unconfirmed();
-    const { missed } = exchange;
-    const isDropping = missed.count >= MAX_MISSES && !this.#hasAll(missed.edits);
-    const isRejecting = isDropping || this.#adapter.isReadOnly();
-    if (this.isSynced && edits.length > 0 && isRejecting) this.failure ??= 'read-only';
 
-    if (this.isSynced && !exchange.question) {
-      if (this.#options.wantedVersion() !== undefined) this.#ask([]);
-      else if (edits.length > 0 && !this.failure) this.#checkSoon(edits);
+    if (this.isLive && exchange.hasAnswered) {
+      const isReadOnly = edits.length > 0 && this.#adapter.isReadOnly();
+      if (isReadOnly || exchange.isDropping) this.failure ??= { type: 'read-only' };
+      exchange.followUp(this.failure ? null : edits, this.#adapter);
     }
+
+    if (this.#isTransferring) exchange.waitingSince ??= performance.now();
+    else exchange.waitingSince = undefined;
+
+    // Both providers drop a socket that brings no whole message for 30 s. A small edit gets no
+    // longer than that, or a dead socket would hold it up.
+    const delaysNothing = this.isAlone && (edits.length === 0 || this.#options.isTransferLarge());
+    const mayWait = this.#isTransferring && delaysNothing && this.#waitedMs < TRANSFER_MS;
+    if (mayWait) this.#adapter.restartTimeout();
 
     if (this.#isFailureReported || !this.failure) return undefined;
     this.#isFailureReported = true;
     return this.failure;
   }
 
-  close(): void {
-    this.#isClosed = true;
-    this.#adapter.destroy();
+  /** The server has sent something that this device lacked, so it has loaded the document. */
+  onNews(): void {
+    this.#exchange.isLoading = false;
   }
 
-  get receipt(): Edits {
+  close(): void {
+    // Closing its socket is the only way to cancel a download, or one that a login will bring.
+    const isLoggingIn = this.isAlone && this.hasSocket && !this.isLive;
+    const isBusy = !this.#adapter.hasOwnSocket && (isLoggingIn || this.#isTransferring);
+
+    this.#isClosed = true;
+    this.#exchange.end();
+    // A socket keeps the cookie that it was opened with, so a retry needs a new one.
+    this.#lease.release({ isReusable: !isBusy && !this.failure });
+  }
+
+  get receipt(): Receipt {
     return this.#exchange.receipt;
   }
 
@@ -98,13 +90,40 @@ export class Connection {
     return this.#adapter.isOpen();
   }
 
+  get isAlone(): boolean {
+    return this.#lease.isAlone;
+  }
+
+  get isDisplaced(): boolean {
+    return this.#lease.isDisplaced();
+  }
+
+  /** Whether other documents' messages are waiting behind a slow one. */
+  get isBlocking(): boolean {
+    return !this.isAlone && this.#waitedMs > CHECK_MS;
+  }
+
   /** Whether the server has accepted the login, on a socket that is still open. */
   get isLive(): boolean {
     return this.#exchange.hasAsked && this.#adapter.isOpen();
   }
 
+  /** Whether the server may still be loading the document. */
+  get isLoading(): boolean {
+    return this.#exchange.isLoading;
+  }
+
+  /** Whether the server lacks something that this device had, and may take it. */
+  get isLacking(): boolean {
+    const { isOwed, hasAnswered, isLoading } = this.#exchange;
+    return isOwed && hasAnswered && !isLoading && !this.#adapter.isReadOnly();
+  }
+
+  /** Whether the server has sent its document, and has shown all that this device had. */
   get isSynced(): boolean {
-    return this.isLive && this.#exchange.hasAnswered;
+    const { hasAnswered, isOwed, isLoading, isDownloading } = this.#exchange;
+    const isBlank = this.#options.doc.store.clients.size === 0 && (isLoading || isDownloading);
+    return this.isLive && hasAnswered && !isOwed && !isBlank;
   }
 
   /**
@@ -116,56 +135,41 @@ export class Connection {
     return this.isLive ? null : this.#adapter.provider;
   }
 
-  /** The provider's own request is the first question. */
-  #newExchange(): Exchange {
-    const question = { edits: [], version: this.#options.wantedVersion() };
-    const state = { hasAsked: false, hasAnswered: false, isCheckDue: false };
-    return { receipt: Y.emptySnapshot, question, missed: { edits: [], count: 0 }, ...state };
+  /** Whether the next sync message may be a large one, or the echo of one. */
+  get #isTransferring(): boolean {
+    const { hasAsked, isDownloading, isOwed } = this.#exchange;
+    const { isTransferLarge, isDocumentLarge } = this.#options;
+    return hasAsked && (isDownloading || isTransferLarge() || (isOwed && isDocumentLarge()));
   }
 
-  #onSync(decoder: decoding.Decoder): void {
+  get #waitedMs(): number {
+    const now = performance.now();
+    return now - (this.#exchange.waitingSince ?? now);
+  }
+
+  #onSync(step: number, body: Uint8Array): void {
     if (this.#isClosed) return;
-    const exchange = this.#exchange;
-    const step = decoding.readVarUint(decoder);
-    const body = decoding.readVarUint8Array(decoder);
-
-    if (step === STEP_1) {
-      const insertions = Y.createSnapshot(Y.createDeleteSet(), Y.decodeStateVector(body));
-      exchange.receipt = union(exchange.receipt, insertions);
-      if (!exchange.hasAsked) this.#options.onLive();
-      exchange.hasAsked = true;
-    } else {
-      // The first answer can have edits that the server holds behind a gap, which this would hide.
-      const { ds, sv } = editsIn(body);
-      const isFirstAnswer = step === STEP_2 && !exchange.hasAnswered;
-      exchange.receipt = union(exchange.receipt, { ds, sv: isFirstAnswer ? new Map() : sv });
-    }
-
-    if (step === STEP_2) this.#onAnswer();
+    this.#exchange.onSync(step, body, this.#adapter);
     this.#options.onChange();
-  }
-
-  #onAnswer(): void {
-    const exchange = this.#exchange;
-    const { question } = exchange;
-    exchange.hasAnswered = true;
-    exchange.question = undefined;
-    if (!question) return;
-
-    if (this.#hasAll(exchange.missed.edits)) exchange.missed = { edits: question.edits, count: 0 };
-    if (!this.#hasAll(question.edits)) exchange.missed.count += 1;
-    if (question.version !== undefined) this.#options.onDownloaded(question.version);
   }
 
   #onClose(code: number | undefined): void {
     if (this.#isClosed) return;
+    const { unconfirmed, isTransferLarge } = this.#options;
+    const waitedMs = this.#waitedMs;
 
-    // Left to itself, a provider would send the same oversized message again every second.
-    const isTooBig = code === MESSAGE_TOO_BIG && this.#options.unconfirmed().length > 0;
+    // Left to itself, a provider would send the same message again every second. On a shared
+    // socket, it may have been another document's.
+    const isSending =
+      this.#exchange.isOwed || (this.#exchange.hasAsked && unconfirmed().length > 0);
+    const isTooBig = code === MESSAGE_TOO_BIG && isSending;
+    const isCut = this.#isTransferring && (isTransferLarge() || waitedMs > SWEEP_MS);
     const isForbidden = code !== undefined && code >= 4400 && code < 4500 && code !== TIMED_OUT;
-    if (isTooBig || isForbidden) this.#fail('refused');
+    if (isForbidden || (isTooBig && this.isAlone)) this.#fail({ type: 'refused' });
+    else if (isTooBig || isCut) this.#fail({ type: 'cut', wasAlone: this.isAlone, waitedMs });
 
-    this.#exchange = this.#newExchange();
+    this.#exchange.end();
+    this.#exchange = new Exchange(this.#options);
     this.#options.onChange();
   }
 
@@ -174,40 +178,10 @@ export class Connection {
     this.failure = failure;
     this.#options.onChange();
   }
-
-  #checkSoon(edits: Edits[]): void {
-    const exchange = this.#exchange;
-    if (exchange.isCheckDue) return;
-    exchange.isCheckDue = true;
-
-    this.#options.after(CHECK_MS, () => {
-      exchange.isCheckDue = false;
-      if (this.#isClosed || exchange !== this.#exchange || exchange.question) return;
-      if (this.#hasAll(edits) || !this.isLive) this.#options.onChange();
-      else this.#ask(edits);
-    });
-  }
-
-  /** Asks for the end of each unconfirmed insertion. The answer also lists every deletion. */
-  #ask(overdue: Edits[]): void {
-    const edits = this.#options.unconfirmed();
-    this.#exchange.question = { edits: overdue, version: this.#options.wantedVersion() };
-
-    const clocks = Y.decodeStateVector(Y.encodeStateVector(this.#options.doc));
-    for (const [client, end] of edits.flatMap(({ sv }) => [...sv])) {
-      clocks.set(client, Math.min(end - 1, clocks.get(client) ?? 0));
-    }
-    this.#adapter.requestSync(Y.encodeStateVector(clocks));
-  }
-
-  #hasAll(edits: Edits[]): boolean {
-    return edits.every((each) => covers(this.#exchange.receipt, each));
-  }
 }
 
-const CHECK_MS = 1000;
-/** A server may apply an edit late, but one that keeps lacking it has dropped it. */
-const MAX_MISSES = 3;
+/** Both servers give up on a message sooner, unless they are configured otherwise. */
+const TRANSFER_MS = 120_000;
 
 // Close codes.
 const MESSAGE_TOO_BIG = 1009;

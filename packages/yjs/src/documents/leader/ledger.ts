@@ -1,7 +1,8 @@
-import { covers, type Edits, editsIn } from '../../base/edits.ts';
+import { type Edits, editsIn } from '../../base/edits.ts';
 import { mergeUpdates } from '../../base/update.ts';
 import { damaged, failedTo } from '../storage-errors.ts';
 import { type DocumentStore, newRowKey, type Row, type RowKey, type Version } from '../store.ts';
+import type { Receipt } from './receipt.ts';
 
 interface LedgerOptions {
   readonly name: string;
@@ -11,6 +12,8 @@ interface LedgerOptions {
   /** Applies a row to the document. Throws if it is damaged. */
   apply(update: Uint8Array, isEdit: boolean): void;
   encodeState(): Uint8Array;
+  /** Whether the document holds updates that wait for others. */
+  hasGaps(): boolean;
   onChange(): void;
 }
 
@@ -25,7 +28,7 @@ interface Changes {
   /** Updates that the server has. */
   readonly copies: Uint8Array[];
   /** Edits that replace several others. */
-  readonly merged: Row[];
+  merged: Row[];
   readonly obsolete: RowKey[];
   /** Damaged edits, which move to the copies. They can never be uploaded, but are kept. */
   readonly damaged: Row[];
@@ -42,6 +45,8 @@ export class Ledger {
   readonly #edits = new Map<string, Edit>();
   /** The rows of copies that the document includes, by id. */
   readonly #copies = new Map<string, { key: RowKey; bytes: number }>();
+  /** Beyond this size of the edits, the whole document may be much smaller than they are. */
+  #maxEditBytes = MIN_BLOAT_BYTES;
   #changes = noChanges();
   #writing: Changes | undefined;
   /** Whether the disk has edits that could not be read yet. */
@@ -75,9 +80,14 @@ export class Ledger {
     this.#hasUnreadEdits ||= this.#readError !== undefined;
   }
 
-  /** @throws Error if the update is malformed. */
+  /**
+   * The document must have the edit already, because it may replace the rows.
+   *
+   * @throws Error if the update is malformed.
+   */
   addEdit({ key, update }: Row, { isStored }: Pick<Edit, 'isStored'>): void {
     this.#edits.set(key[2], { key, update, content: editsIn(update), isStored });
+    if (this.editBytes > this.#maxEditBytes) this.#compactEdits();
     if (this.#edits.size > MAX_ROWS) this.#mergeEdits();
   }
 
@@ -90,9 +100,9 @@ export class Ledger {
     this.version = version;
   }
 
-  confirm(receipt: Edits): void {
+  confirm(receipt: Receipt): void {
     for (const [id, { key, update, content }] of this.#edits) {
-      if (!covers(receipt, content)) continue;
+      if (!receipt.has(content)) continue;
       this.#edits.delete(id);
       this.#changes.copies.push(update);
       this.#changes.obsolete.push(key);
@@ -123,6 +133,17 @@ export class Ledger {
 
   get hasEdits(): boolean {
     return this.#edits.size > 0;
+  }
+
+  get editBytes(): number {
+    let bytes = 0;
+    for (const { update } of this.#edits.values()) bytes += update.length;
+    return bytes;
+  }
+
+  /** Whether the server has ever sent or confirmed something. */
+  get hasCopies(): boolean {
+    return this.#copies.size > 0;
   }
 
   get isSecuring(): boolean {
@@ -211,16 +232,45 @@ export class Ledger {
     }
   }
 
-  #mergeEdits(): void {
-    const edits = [...this.#edits.values()];
-    const update = mergeUpdates(edits.map(({ update }) => update));
-    const row = { key: newRowKey(this.#options.name, this.generation), update };
+  /** Replaces the edits with the whole document, if they are mostly content that is deleted. */
+  #compactEdits(): void {
+    const { hasGaps, encodeState } = this.#options;
+    // The document would include the updates behind the gap, which no server can confirm.
+    if (hasGaps()) return;
 
-    this.#edits.clear();
-    this.addEdit(row, { isStored: true });
-    // It includes any earlier merger that is still unconfirmed.
-    this.#changes.merged.splice(0, Infinity, row);
-    this.#changes.obsolete.push(...edits.map(({ key }) => key));
+    const state = encodeState();
+    this.#maxEditBytes = Math.max(MIN_BLOAT_BYTES, 2 * state.length);
+    if (this.editBytes > this.#maxEditBytes) this.#replaceEdits([...this.#edits.values()], state);
+  }
+
+  /** Leaves out the old rows that are large, or each merger would write them again. */
+  #mergeEdits(): void {
+    const all = [...this.#edits.values()];
+    let laterBytes = this.editBytes;
+    const first = all.findIndex(({ update, isStored }) => {
+      laterBytes -= update.length;
+      return !isStored || update.length * MERGE_RATIO <= laterBytes;
+    });
+
+    const edits = all.slice(first);
+    this.#replaceEdits(edits, mergeUpdates(edits.map(({ update }) => update)));
+  }
+
+  #replaceEdits(edits: readonly Edit[], update: Uint8Array): void {
+    const key = newRowKey(this.#options.name, this.generation);
+    for (const edit of edits) {
+      this.#edits.delete(edit.key[2]);
+      this.#changes.obsolete.push(edit.key);
+    }
+
+    this.#edits.set(key[2], { key, update, content: editsIn(update), isStored: true });
+    this.#changes.merged.push({ key, update });
+    this.#dropStaleMergers();
+  }
+
+  /** A merged row need not be written once it is confirmed, or is part of a later one. */
+  #dropStaleMergers(): void {
+    this.#changes.merged = this.#changes.merged.filter(({ key }) => this.#edits.has(key[2]));
   }
 
   async #write(): Promise<void> {
@@ -260,6 +310,7 @@ export class Ledger {
       this.#writeError = undefined;
     } catch (error) {
       this.#changes = combine(changes, this.#changes);
+      this.#dropStaleMergers();
       this.#writeError = failedTo('store', error);
     }
 
@@ -287,7 +338,7 @@ const noChanges = (): Changes => ({ copies: [], merged: [], obsolete: [], damage
 function combine(earlier: Changes, later: Changes): Changes {
   return {
     copies: [...earlier.copies, ...later.copies],
-    merged: later.merged.length > 0 ? later.merged : earlier.merged,
+    merged: [...earlier.merged, ...later.merged],
     obsolete: [...earlier.obsolete, ...later.obsolete],
     damaged: [...earlier.damaged, ...later.damaged],
   };
@@ -295,4 +346,6 @@ function combine(earlier: Changes, later: Changes): Changes {
 
 /** Beyond this many rows of edits or of copies, they are merged into one. */
 const MAX_ROWS = 200;
+/** A row is merged again once the later ones are this many times as large. */
+const MERGE_RATIO = 8;
 const MIN_BLOAT_BYTES = 2 ** 16;

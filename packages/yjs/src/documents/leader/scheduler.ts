@@ -1,10 +1,12 @@
-import { MAX_CONNECTED_DOCUMENTS, MAX_TURNS } from '../limits.ts';
+import { formatValue } from '@doyen/core/internal';
+import { MAX_CONNECTED_DOCUMENTS } from '../limits.ts';
 import type { Progress } from '../protocol.ts';
-import { damaged, failedTo } from '../storage-errors.ts';
+import { damaged, failedTo, timedOut } from '../storage-errors.ts';
 import { ANY_GENERATION, type DocumentStore } from '../store.ts';
 import { Backlog } from './backlog.ts';
 import type { Providers } from './providers.ts';
 import { Session, type SessionHost } from './session.ts';
+import { Turns } from './turns.ts';
 
 interface SchedulerOptions {
   readonly store: DocumentStore;
@@ -15,21 +17,22 @@ interface SchedulerOptions {
 
 /**
  * Decides which documents the leader holds in memory, and which are connected. An open document
- * has a seat, and stays connected. Any other one connects only for a turn, when it has work to do.
+ * has a seat, and stays connected. Any other one connects only for a turn, when it has work to do,
+ * and so does an open one that has a large transfer to make.
  */
 export class Scheduler {
   readonly #options: SchedulerOptions;
   readonly #sessions = new Map<string, Session>();
   readonly #backlog: Backlog;
   readonly #host: SessionHost;
-  /** When each turn gives way to a waiting document, unless the server has answered by then. */
-  readonly #turns = new Map<string, number>();
+  readonly #turns: Turns;
   #seated = new Set<string>();
   /** The storage errors, by document. */
   readonly #errors = new Map<string, string>();
   #surveyError: string | undefined;
   #surveying = Promise.resolve();
   #isReviewDue = false;
+  #hasWarned = false;
   #isClosed = false;
 
   constructor(options: SchedulerOptions) {
@@ -37,7 +40,9 @@ export class Scheduler {
     const onChange = (): void => this.#changed();
     this.#options = options;
     this.#backlog = new Backlog((ms) => after(ms, onChange));
-    this.#host = { store, providers, backlog: this.#backlog, after, onChange };
+    this.#turns = new Turns(this.#backlog, (name) => this.find(name));
+    const onVanished = (name: string): void => this.#onVanished(name);
+    this.#host = { store, providers, backlog: this.#backlog, onVanished, after, onChange };
   }
 
   /** Calls `use` with the loaded session, or with nothing if `generation` was removed. */
@@ -79,10 +84,15 @@ export class Scheduler {
     return this.#surveying;
   }
 
-  /** Retries failed writes, closes an unused socket, and finds the edits of tabs that are gone. */
+  /** Retries failed writes, closes unneeded sockets, and finds the edits of tabs that are gone. */
   sweep(): Promise<void> {
     for (const { ledger } of this.#sessions.values()) ledger.save({ isRetry: true });
-    if (!this.#hasConnections) this.#disconnect();
+    if (!this.#isBlocked) {
+      this.#disconnect((session) => session.isDisplaced && session.isSynced && !session.hasWork);
+    }
+    this.#options.providers.stopUnused();
+    // A transfer's timeout must be postponed even if the disk never answers.
+    this.#changed();
     return this.survey();
   }
 
@@ -96,8 +106,10 @@ export class Scheduler {
   }
 
   reconnect({ force }: { readonly force: boolean }): void {
-    if (force || ![...this.#sessions.values()].some(({ hasSocket }) => hasSocket))
-      this.#disconnect();
+    const { providers } = this.#options;
+    this.#disconnect(({ hasSocket }) => force || !hasSocket);
+    if (force) providers.retire();
+    else providers.stopUnused();
     this.#backlog.forgive();
     this.#changed();
   }
@@ -109,7 +121,7 @@ export class Scheduler {
       session.close();
     }
     this.#sessions.clear();
-    this.#options.providers.stop();
+    this.#options.providers.stopUnused();
   }
 
   find(name: string): Session | undefined {
@@ -125,6 +137,7 @@ export class Scheduler {
     }
 
     const [documentError] = this.#errors.values();
+    const slow = backlog.transfers.timedOut.find((name) => this.#isCurrent(name));
     return {
       notUploaded: [...backlog.uploads].sort(),
       notDownloaded: [...backlog.downloads.keys()],
@@ -134,6 +147,8 @@ export class Scheduler {
       refused: backlog.refused.filter((name) => this.#isCurrent(name)),
       connected: [...this.#seated].filter((name) => this.#sessions.get(name)?.isSynced),
       storageError: documentError ?? this.#surveyError,
+      transferError: slow === undefined ? undefined : timedOut(slow),
+      isLoading: [...this.#sessions.values()].some(({ isLoading }) => isLoading),
     };
   }
 
@@ -154,9 +169,17 @@ export class Scheduler {
     await Promise.all(reloads);
   }
 
-  #disconnect(): void {
-    for (const session of this.#sessions.values()) session.disconnect();
-    this.#options.providers.stop();
+  #disconnect(isAffected: (session: Session) => boolean): void {
+    for (const session of this.#sessions.values()) if (isAffected(session)) session.disconnect();
+  }
+
+  /** An older Hocuspocus server looks no different, but gives each provider a new document. */
+  #onVanished(name: string): void {
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
+    console.warn(
+      `[doyen] sharedDocuments(): the server has lost ${formatValue(name)}, so this device uploads it again. Unless you have restored a backup, check that the server stores documents, and that @hocuspocus/server is version 4.`,
+    );
   }
 
   #sessionOf(name: string, generation = 0): Session {
@@ -192,89 +215,58 @@ export class Scheduler {
   #review(): void {
     if (this.#isClosed) return;
     const loaded = [...this.#sessions.values()].filter(({ isLoaded }) => isLoaded);
+    for (const session of loaded) {
+      const isClosed = session.review()?.type === 'closed';
+      if (isClosed && !this.#backlog.isRefused(session.name)) this.#onFirstClose();
+    }
+
     const open = loaded.filter(({ isOpen }) => isOpen);
     open.sort((one, other) => other.openedAt - one.openedAt);
     const names = open.map(({ name }) => name);
-    this.#seated = new Set(names.slice(0, MAX_CONNECTED_DOCUMENTS));
+    const small = names.filter((name) => !this.#backlog.transfers.isLarge(name));
+    const seated = new Set(small.slice(0, MAX_CONNECTED_DOCUMENTS));
+    this.#seated = seated;
 
-    let wasRefused = false;
-    for (const session of loaded) {
-      wasRefused = session.review() === 'refused' || wasRefused;
-      this.#reviewTurn(session);
-    }
-    // A socket keeps the cookie that it was opened with, so the next attempt needs a new one.
-    if (wasRefused && !this.#hasConnections) this.#options.providers.stop();
+    for (const session of loaded)
+      this.#turns.review(session, { isSeated: seated.has(session.name) });
 
-    this.#startTurns(names.slice(MAX_CONNECTED_DOCUMENTS));
-    for (const session of loaded) this.#place(session);
+    // A document that waits for the server's load has a socket, even after its turn.
+    const waiting = loaded.filter(({ isLoading, isOpen }) => isLoading && !isOpen);
+    const unseated = names.filter((name) => !seated.has(name));
+    if (waiting.length < MAX_CONNECTED_DOCUMENTS) this.#turns.fill(seated, unseated);
+    for (const name of this.#turns.names) this.#sessionOf(name);
+
+    const isBlocked = this.#isBlocked;
+    for (const session of loaded) this.#place(session, { isBlocked });
   }
 
-  #reviewTurn({ name, hasWork, isLive }: Session): void {
-    if (this.#seated.has(name) || !hasWork || this.#backlog.isResting(name)) {
-      if (this.#turns.delete(name) && !hasWork) this.#backlog.onTurnFinished();
-    } else if (isLive && !this.#turns.has(name)) {
-      // The document has just been closed, and its last edits are on their way.
-      this.#startTurn(name);
-    }
-  }
-
-  #startTurns(unseated: readonly string[]): void {
-    const { uploads } = this.#backlog;
-    for (const name of this.#backlog.due(unseated)) {
-      const session = this.#sessions.get(name);
-      const isServed = this.#turns.has(name) || this.#seated.has(name);
-      if (isServed || (session && !session.hasWork)) continue;
-
-      const turns = [...this.#turns.keys()];
-      if (uploads.has(name)) {
-        // Offline, downloads would hold every turn, and go first when the server is back.
-        const idle = turns.filter((each) => !uploads.has(each) && !this.#isLive(each));
-        for (const each of idle) this.#turns.delete(each);
-      } else if (turns.some((each) => uploads.has(each) && !this.#isOverdue(each))) {
-        return;
-      }
-
-      if (this.#turns.size >= MAX_TURNS && !this.#endStalledTurn()) return;
-      this.#startTurn(name);
-    }
-  }
-
-  #startTurn(name: string): void {
-    this.#turns.set(name, performance.now() + this.#backlog.turnMs);
-    this.#sessionOf(name);
-  }
-
-  /** Returns whether there was an overdue turn that the server has not answered. */
-  #endStalledTurn(): boolean {
-    const turns = [...this.#turns.keys()];
-    const stalled = turns.find((name) => this.#isOverdue(name) && !this.#isLive(name));
-    if (stalled === undefined) return false;
-    this.#backlog.onStalled(stalled);
-    return this.#turns.delete(stalled);
+  /**
+   * A Hocuspocus server that shuts down closes each document that it has, and keeps its sockets.
+   * It would never exit if a document logged in on one of them.
+   */
+  #onFirstClose(): void {
+    this.#disconnect(({ isLive }) => !isLive);
+    this.#options.providers.retire();
   }
 
   #isCurrent(name: string): boolean {
     return this.#backlog.has(name) || this.#sessions.has(name);
   }
 
-  #isOverdue(name: string): boolean {
-    return performance.now() > (this.#turns.get(name) ?? 0);
-  }
-
-  #isLive(name: string): boolean {
-    return this.#sessions.get(name)?.isLive ?? false;
-  }
-
-  #place(session: Session): void {
+  #place(session: Session, { isBlocked }: { readonly isBlocked: boolean }): void {
     const { name, ledger } = session;
     if (session.storageError) this.#errors.set(name, session.storageError);
     else this.#errors.delete(name);
 
     if (this.#seated.has(name) || this.#turns.has(name)) {
-      if (!this.#backlog.isResting(name)) session.connect();
+      // Nothing tells the size of a download beforehand.
+      const isDownload = this.#turns.has(name) && this.#turns.kindOf(name) === 'download';
+      const wantsOwnSocket = isBlocked || isDownload || this.#backlog.transfers.has(name);
+      if (!this.#backlog.isResting(name)) session.connect({ wantsOwnSocket });
       return;
     }
 
+    if (session.isLoading) return;
     session.disconnect();
     if (session.isOpen || session.isHeld) return;
     ledger.secureEdits();
@@ -282,13 +274,16 @@ export class Scheduler {
     if (!ledger.canRelease) return;
 
     // Without a backoff, a document that cannot be read or stored would get its next turn at once.
-    if (ledger.hasFailed && this.#backlog.has(name)) this.#backlog.onFailure(name, 'error');
+    if (ledger.hasFailed && this.#backlog.has(name)) {
+      this.#backlog.onFailure(name, { type: 'error' });
+    }
     this.#sessions.delete(name);
     session.close();
     this.#changed();
   }
 
-  get #hasConnections(): boolean {
-    return [...this.#sessions.values()].some(({ hasProvider }) => hasProvider);
+  /** Whether a slow message is holding up the socket that documents share. */
+  get #isBlocked(): boolean {
+    return [...this.#sessions.values()].some(({ isBlocking }) => isBlocking);
   }
 }

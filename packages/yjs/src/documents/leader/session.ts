@@ -1,6 +1,6 @@
 import * as Y from 'yjs';
 import { reportThrown } from '../../base/guard-listeners.ts';
-import { MAX_DOCUMENT_BYTES } from '../limits.ts';
+import { LARGE_BYTES, MAX_DOCUMENT_BYTES } from '../limits.ts';
 import type { Client, DocumentNotice, Request } from '../protocol.ts';
 import { tooLarge } from '../storage-errors.ts';
 import type { DocumentStore, Version } from '../store.ts';
@@ -14,6 +14,8 @@ export interface SessionHost {
   readonly store: DocumentStore;
   readonly providers: Providers;
   readonly backlog: Backlog;
+  /** The server has nothing of a document that it once had. */
+  onVanished(name: string): void;
   after(ms: number, act: () => void): void;
   onChange(): void;
 }
@@ -35,6 +37,8 @@ export class Session {
   /** The tabs' open documents. */
   readonly #readers = new Map<Client, (notice: DocumentNotice) => void>();
   #connection: Connection | undefined;
+  /** A connection that is to be replaced once the server has loaded the document. */
+  #leaving: Connection | undefined;
   /** Set while an update from this device is applied. Any other update is the server's. */
   #local: { readonly author: Client | undefined; readonly isEdit: boolean } | undefined;
   /** At least the document's size. It overstates that, because it counts deleted content. */
@@ -54,6 +58,7 @@ export class Session {
       hasStoredEdits: host.backlog.uploads.has(name),
       apply: (update, isEdit) => this.#apply(update, { author: undefined, isEdit }),
       encodeState: () => this.#encode(),
+      hasGaps: () => this.#hasGaps,
       onChange: host.onChange,
     });
 
@@ -93,8 +98,10 @@ export class Session {
   }
 
   edit({ client, key, update }: Request & { type: 'edit' }): void {
-    this.ledger.addEdit({ key, update }, { isStored: false });
     this.#apply(update, { author: client, isEdit: true });
+    this.ledger.addEdit({ key, update }, { isStored: false });
+    // The edit may have deleted what was too large.
+    this.#host.backlog.transfers.hurry(this.name);
   }
 
   /** Takes in what the connection has learned, and updates the backlog. Returns a new failure. */
@@ -103,30 +110,31 @@ export class Session {
     const { backlog } = this.#host;
     const connection = this.#connection;
 
-    this.#hasSynced ||= this.isSynced;
     if (connection) ledger.confirm(connection.receipt);
-    if (ledger.isPending) backlog.uploads.add(name);
+    const failure = connection?.review();
+
+    if (connection?.isSynced) this.#onSynced({ isAccepted: !failure && !ledger.hasEdits });
+    else if (connection?.isLacking && !backlog.isRefused(name)) backlog.lost.add(name);
+    if (failure) backlog.onFailure(name, failure);
+
+    if (ledger.isPending || backlog.lost.has(name)) backlog.uploads.add(name);
     else backlog.uploads.delete(name);
     if (ledger.storedVersion === backlog.downloads.get(name)) backlog.downloads.delete(name);
 
-    const failure = connection?.review();
-    if (failure) backlog.onFailure(name, failure);
-    else if (connection?.isSynced && !ledger.hasEdits) backlog.onAccepted(name);
-
     // A reader keeps getting other people's edits until the next attempt.
-    const isReading = connection?.failure === 'read-only' && backlog.isResting(name);
-    if (connection?.failure && !isReading) this.disconnect();
+    const isReading = connection?.failure?.type === 'read-only' && backlog.isResting(name);
+    if ((connection?.failure && !isReading) || connection === this.#leaving) this.disconnect();
     return failure;
   }
 
-  connect(): void {
+  connect({ wantsOwnSocket }: { readonly wantsOwnSocket: boolean }): void {
     if (this.#connection) return;
-    const { providers, backlog, after, onChange } = this.#host;
+    const { providers, backlog, onVanished, after, onChange } = this.#host;
     const { name, ledger } = this;
 
     if (this.#isTooLarge) this.#encode();
     if (this.#isTooLarge) {
-      backlog.onFailure(name, 'refused');
+      backlog.onFailure(name, { type: 'refused' });
       onChange();
       return;
     }
@@ -134,27 +142,28 @@ export class Session {
     try {
       this.#connection = new Connection({
         doc: this.#doc,
-        open: (listener) => providers.open(name, this.#doc, listener),
+        open: (listener) => providers.open(name, this.#doc, wantsOwnSocket, listener),
         unconfirmed: () => ledger.unconfirmed,
+        isTransferLarge: () => backlog.transfers.isLarge(name),
+        isDocumentLarge: () => this.#bytes > LARGE_BYTES,
         wantedVersion: () => this.#wantedVersion,
         onDownloaded: (version) => ledger.setVersion(version),
         onLive: () => this.cursors.onLive(),
+        onEmpty: () => ledger.hasCopies && onVanished(name),
         after,
         onChange,
       });
       this.cursors.connect(this.#connection);
     } catch (error) {
       reportThrown(error);
-      backlog.onFailure(name, 'error');
+      backlog.onFailure(name, { type: 'error' });
     }
   }
 
+  /** Waits for a server that may be loading, and that would store the document without the load. */
   disconnect(): void {
-    const connection = this.#connection;
-    if (!connection) return;
-    this.#connection = undefined;
-    this.cursors.disconnect();
-    connection.close();
+    if (this.isLoading) this.#leaving = this.#connection;
+    else this.#closeConnection();
   }
 
   /** Ends the session after a removal. */
@@ -166,7 +175,7 @@ export class Session {
 
   close(): void {
     this.#readers.clear();
-    this.disconnect();
+    this.#closeConnection();
     this.ledger.close();
     this.#doc.destroy();
   }
@@ -186,12 +195,22 @@ export class Session {
 
   /** Whether it has something to upload or download. */
   get hasWork(): boolean {
-    const isDue = this.ledger.hasEdits || this.#wantedVersion !== undefined;
-    return this.isLoaded && (isDue || (this.isOpen && !this.#hasSynced));
+    const { lost, transfers } = this.#host.backlog;
+    const isDue = this.ledger.hasEdits || lost.has(this.name) || this.#wantedVersion !== undefined;
+    const isAwaited = this.isOpen && (!this.#hasSynced || transfers.has(this.name));
+    return this.isLoaded && (isDue || isAwaited);
   }
 
-  get hasProvider(): boolean {
-    return this.#connection !== undefined;
+  get isLoading(): boolean {
+    return this.#connection?.isLoading ?? false;
+  }
+
+  get isBlocking(): boolean {
+    return this.#connection?.isBlocking ?? false;
+  }
+
+  get isDisplaced(): boolean {
+    return this.#connection?.isDisplaced ?? false;
   }
 
   get hasSocket(): boolean {
@@ -216,8 +235,37 @@ export class Session {
     return version === this.ledger.version ? undefined : version;
   }
 
+  get #hasGaps(): boolean {
+    const { pendingStructs, pendingDs } = this.#doc.store;
+    return Boolean(pendingStructs || pendingDs);
+  }
+
   get #isTooLarge(): boolean {
     return this.#bytes > MAX_DOCUMENT_BYTES;
+  }
+
+  #onSynced({ isAccepted }: { readonly isAccepted: boolean }): void {
+    const { backlog } = this.#host;
+    this.#hasSynced = true;
+    backlog.lost.delete(this.name);
+    if (this.ledger.editBytes <= LARGE_BYTES) backlog.transfers.delete(this.name);
+    if (isAccepted) backlog.onAccepted(this.name);
+  }
+
+  /** The provider sends an edit immediately, and nothing can take it back off the link. */
+  #beforeLargeEdit(): void {
+    const { transfers } = this.#host.backlog;
+    if (transfers.isLarge(this.name)) return;
+    if (!this.#connection?.isAlone || transfers.large.length > 0) this.disconnect();
+    transfers.setLarge(this.name);
+  }
+
+  #closeConnection(): void {
+    const connection = this.#connection;
+    if (!connection) return;
+    this.#connection = undefined;
+    this.cursors.disconnect();
+    connection.close();
   }
 
   #encode(): Uint8Array {
@@ -229,11 +277,11 @@ export class Session {
   #apply(update: Uint8Array, { author, isEdit }: { author: Client | undefined; isEdit: boolean }) {
     // The next attempt to connect measures the document.
     this.#bytes += update.length;
-    if (this.#isTooLarge) this.disconnect();
+    if (this.#isTooLarge) this.#closeConnection();
+    if (isEdit && this.ledger.editBytes + update.length > LARGE_BYTES) this.#beforeLargeEdit();
 
     // An update can release others that were waiting for it, which its author may lack too.
-    const { pendingStructs, pendingDs } = this.#doc.store;
-    this.#local = { author: pendingStructs || pendingDs ? undefined : author, isEdit };
+    this.#local = { author: this.#hasGaps ? undefined : author, isEdit };
     try {
       Y.applyUpdate(this.#doc, update, this.#connection?.originOfEdits);
     } finally {
@@ -249,6 +297,7 @@ export class Session {
 
     if (this.#local) return;
     this.#bytes += update.length;
+    this.#connection?.onNews();
     this.ledger.addCopy(update);
   }
 }

@@ -30,7 +30,7 @@ export class Snapshots {
       notUploaded: [...new Set([...progress.notUploaded, ...facts.ahead])],
       notDownloaded: progress.notDownloaded,
       refused: progress.refused,
-      storageError: facts.storageError ?? progress.storageError,
+      storageError: facts.storageError ?? progress.storageError ?? progress.transferError,
     };
     const description = JSON.stringify([lists, facts.connecting]);
     if (description !== this.#description) this.current = snapshotOf(lists, facts.connecting);

@@ -14,6 +14,7 @@ import { ANY_GENERATION, type DocumentStore, newRowKey } from '../store.ts';
 import type { OpenDocument } from '../types.ts';
 import { EditWriter } from './edit-writer.ts';
 import type { LeaderLink } from './leader-link.ts';
+import { watchSubdocuments } from './subdocuments.ts';
 
 export interface DocumentOwner {
   readonly store: DocumentStore;
@@ -83,6 +84,7 @@ export class TabDocument {
     });
 
     guardListeners(doc, awareness);
+    watchSubdocuments(name, doc);
     doc.on('update', (update, origin) => origin !== this && this.#onEdit(update));
     doc.on('beforeTransaction', ({ origin }) => (this.#isEditing ||= origin !== this));
     doc.on('afterAllTransactions', () => (this.#isEditing = false));

@@ -90,6 +90,14 @@ export class Tab {
     return open.length >= MAX_OPEN_DOCUMENTS;
   }
 
+  /** Whether an edit may exist only in open tabs. One that is on the disk is safe, even offline. */
+  get hasUnsafeEdits(): boolean {
+    const { storageError, notUploaded } = this.snapshot;
+    const isDiskFailing =
+      storageError !== undefined && storageError !== this.#progress.transferError;
+    return isDiskFailing && notUploaded.length > 0;
+  }
+
   get snapshot(): DocumentsSnapshot {
     if (this.#isStale) this.#refresh();
     return this.#snapshots.current;
@@ -156,7 +164,7 @@ export class Tab {
 
   /** Retrying a refusal is no reason to stay, because the login may be the next user's by now. */
   #isIdle({ notUploaded, notDownloaded, statusOf }: DocumentsSnapshot): boolean {
-    if (this.#userCount + this.#documents.size > 0) return false;
+    if (this.#userCount + this.#documents.size > 0 || this.#progress.isLoading) return false;
     const isRefused = (name: string): boolean => statusOf(name) === 'refused';
     return notUploaded.every(isRefused) && notDownloaded.every(isRefused);
   }

@@ -134,9 +134,7 @@ export class UserDocuments {
       callGuarded(subscriber.listener, [snapshot]);
     }
 
-    // Edits that are on the disk need no prompt, even offline.
-    const { storageError, notUploaded } = this.#tab.snapshot;
-    this.#prompt.isArmed = storageError !== undefined && notUploaded.length > 0;
+    this.#prompt.isArmed = this.#tab.hasUnsafeEdits;
   }
 
   #use(operation: string): Tab {

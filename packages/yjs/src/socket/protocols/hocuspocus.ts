@@ -48,6 +48,11 @@ class AddressRouter implements Router {
    * an address asynchronously, so it could end the session of the next client that opened it.
    */
   readonly #closed = new Set<string>();
+  /**
+   * A server that shuts down closes each document, and keeps its sockets. It would never exit if a
+   * tab that has joined since then opened a document on one.
+   */
+  #mayBeStopping = false;
   #receivedCount = 0;
 
   constructor(connection: RoutedConnection) {
@@ -74,7 +79,8 @@ class AddressRouter implements Router {
       this.#close(address);
       return;
     }
-    if (!holder && (this.#closed.has(address) || this.#closed.size >= MAX_CLOSED_ADDRESSES)) {
+    const isSpent = this.#closed.has(address) || this.#closed.size >= MAX_CLOSED_ADDRESSES;
+    if (!holder && (isSpent || (this.#mayBeStopping && connection.isLate(client)))) {
       connection.renew(client, isCustom(HOCUSPOCUS, head) ? frame : undefined);
       return;
     }
@@ -96,6 +102,7 @@ class AddressRouter implements Router {
 
     const holder = this.#holders.get(head.address);
     if (!holder) return;
+    if (head.type === CLOSE) this.#mayBeStopping = true;
 
     // A client that joined an open connection is judged by that connection's cookie, which may
     // predate the user's login. Retry on a new connection before passing on a restriction.
