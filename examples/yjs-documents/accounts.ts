@@ -15,6 +15,7 @@ export const accounts: Router = Router()
   .post('/sessions/:user', (request, response) => {
     const token = crypto.randomUUID();
     db.prepare('INSERT INTO sessions VALUES (?, ?)').run(token, request.params.user);
+    response.cookie('token', token, { httpOnly: true, sameSite: 'lax' }); // for y-websocket
     response.json({ user: request.params.user, token });
   })
   .delete('/sessions/:token', (request, response) => {

@@ -39,7 +39,7 @@ export function App({ user }: { user: string }) {
   return (
     <>
       <p role="status">{notUploaded.length > 0 && 'Some edits are not uploaded yet.'}</p>
-      <p role="alert">{storageError ? `Cannot save on this device: ${storageError}` : error}</p>
+      <p role="alert">{storageError ?? error}</p>
       <form action={create}>
         <input name="title" aria-label="Title" placeholder="Title" required />
         <button type="submit" disabled={!titles}>

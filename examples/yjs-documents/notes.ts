@@ -23,23 +23,26 @@ export const notesOf = sharedDocuments('notes', ({ user, signal }) => {
 /** Downloads the notes that have changed, and drops those that were deleted on any device. */
 export async function refresh(user: string, titles: Y.Map<string>) {
   const { versions, deleted } = await (await request(user, 'GET', '/api/notes')).json();
-  await notesOf(user).keepOffline(versions);
-  await Promise.all(deleted.map((name: string) => drop(user, titles, name)));
+  for (const name of deleted) titles.delete(name);
+  // A note that the server does not know may be newer than its last backup, and be on this device.
+  const unknown = Object.fromEntries([...titles.keys()].map((name) => [name, 0]));
+  await notesOf(user).keepOffline({ ...unknown, ...versions });
+  for (const name of deleted) await drop(user, name);
 }
 
 export async function deleteNote(user: string, titles: Y.Map<string>, name: string) {
   await request(user, 'DELETE', `/api/notes/${encodeURIComponent(name)}`);
-  await drop(user, titles, name);
+  titles.delete(name);
+  await drop(user, name);
 }
 
-/** The server lists every deleted note each time. */
-const dropped = new Set<string>();
-
-async function drop(user: string, titles: Y.Map<string>, name: string) {
-  titles.delete(name);
-  if (dropped.has(`${user}/${name}`)) return;
+/** The server lists every deleted note each time, so this remembers which ones are gone here. */
+async function drop(user: string, name: string) {
+  const key = `dropped-note/${encodeURIComponent(user)}/${name}`;
+  const hasNewEdits = notesOf(user).getSnapshot().notUploaded.includes(name);
+  if (localStorage.getItem(key) && !hasNewEdits) return;
   await notesOf(user).remove(name);
-  dropped.add(`${user}/${name}`);
+  localStorage.setItem(key, 'yes');
 }
 
 async function request(user: string, method: string, path: string) {

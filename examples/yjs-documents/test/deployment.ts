@@ -1,39 +1,41 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import * as Y from 'yjs';
 import { freePort } from '../../../test-support/programs/free-port.mjs';
 
-/** Runs the printed server in a folder of its own. */
+/** Runs a printed server in a folder of its own. */
 export class Deployment {
   readonly origin: string;
   readonly #folder: string;
-  #stop = async (): Promise<unknown> => undefined;
+  readonly #file: string;
+  #stop = async (_signal: NodeJS.Signals): Promise<unknown> => undefined;
 
-  static async start(): Promise<Deployment> {
+  static async start(file = 'server.ts'): Promise<Deployment> {
     const folder = await mkdtemp(path.join(tmpdir(), 'doyen-notes-'));
-    const deployment = new Deployment(folder, await freePort());
+    const deployment = new Deployment(file, folder, await freePort());
     await deployment.resume();
     return deployment;
   }
 
-  private constructor(folder: string, port: number) {
+  private constructor(file: string, folder: string, port: number) {
+    this.#file = path.join(import.meta.dirname, '..', file);
     this.#folder = folder;
     this.origin = `http://127.0.0.1:${port}`;
   }
 
   async resume(): Promise<void> {
-    const child = spawn(process.execPath, [path.join(import.meta.dirname, '../server.ts')], {
+    const child = spawn(process.execPath, [this.#file], {
       cwd: this.#folder,
       env: { ...process.env, HOST: '127.0.0.1', PORT: new URL(this.origin).port },
       stdio: ['ignore', 'pipe', 'ignore'],
     });
     const exited = once(child, 'exit');
-    this.#stop = () => {
-      child.kill('SIGTERM');
+    this.#stop = (signal) => {
+      child.kill(signal);
       return exited;
     };
 
@@ -41,22 +43,42 @@ export class Deployment {
     await Promise.race([once(child.stdout, 'data'), failure]);
   }
 
-  async stop(): Promise<void> {
-    await this.#stop();
+  async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
+    await this.#stop(signal);
+  }
+
+  async publish(files: Record<string, string>): Promise<void> {
+    await mkdir(path.join(this.#folder, 'dist'));
+    for (const [name, text] of Object.entries(files)) {
+      await writeFile(path.join(this.#folder, 'dist', name), text);
+    }
+  }
+
+  openDatabase(): DatabaseSync {
+    return new DatabaseSync(path.join(this.#folder, 'notes.sqlite'), { timeout: 5000 });
+  }
+
+  /** Returns a note as the database has it. */
+  stored(owner: string, name: string): Y.Doc {
+    using db = this.openDatabase();
+    const where = 'WHERE owner = ?1 AND name = ?2';
+    const query = `SELECT state FROM notes ${where} UNION ALL SELECT edit FROM edits ${where}`;
+    const doc = new Y.Doc();
+    for (const { state } of db.prepare(query).all(owner, name)) {
+      if (state) Y.applyUpdate(doc, state as Uint8Array);
+    }
+    return doc;
   }
 
   /** Returns the text of a user's stored notes, in alphabetical order. */
   textsOf(owner: string): string[] {
-    using db = new DatabaseSync(path.join(this.#folder, 'notes.sqlite'), { timeout: 5000 });
-    const query = "SELECT state FROM notes WHERE owner = ? AND name != 'list' AND state NOT NULL";
+    using db = this.openDatabase();
+    const query = "SELECT name FROM notes WHERE owner = ? AND name != 'list' AND state NOT NULL";
     const texts = db
       .prepare(query)
       .all(owner)
-      .map(({ state }) => {
-        const doc = new Y.Doc();
-        Y.applyUpdate(doc, state as Uint8Array);
-        return doc.getXmlFragment('default').toString().replaceAll(/<.*?>/g, '');
-      });
+      .map(({ name }) => this.stored(owner, String(name)).getXmlFragment('default').toString())
+      .map((xml) => xml.replaceAll(/<.*?>/g, ''));
     return texts.sort();
   }
 

@@ -228,6 +228,47 @@ it("keeps an old tab's edits out of the next user's account, until their author 
   await poll(() => server.textsOf('Ada')).toEqual(['Secret']);
 });
 
+it('keeps an edit listed while the database is locked, and through a crash of the server', async () => {
+  const tab = await openTab(await openDevice(), 'Ada');
+  await addNote(tab, 'Groceries', 'Milk');
+  await poll(() => rowsOf(tab)).toEqual(['Groceries: Synced']);
+
+  using lock = server.openDatabase();
+  lock.exec('BEGIN IMMEDIATE');
+  await type(tab, ', eggs');
+  await poll(() => rowsOf(tab)).toEqual(['Groceries: Refused by the server']);
+  await server.stop('SIGKILL');
+  lock.exec('ROLLBACK');
+
+  await server.resume();
+  await poll(() => rowsOf(tab)).toEqual(['Groceries: Synced']);
+  expect(server.textsOf('Ada')).toEqual(['Milk, eggs']);
+});
+
+it("returns a closed note that is newer than the server's backup, and drops no note twice", async () => {
+  const tab = await openTab(await openDevice(), 'Ada');
+  await addNote(tab, 'Groceries', 'Milk');
+  await poll(() => rowsOf(tab)).toEqual(['Groceries: Synced']);
+  using db = server.openDatabase();
+  for (const name of ['a', 'b']) db.exec(`INSERT INTO notes VALUES ('Ada', '${name}', NULL, NULL)`);
+  await tab.reload();
+  await poll(() => tab.evaluate(() => localStorage.getItem('dropped-note/Ada/b'))).toBeTruthy();
+  await poll(() => rowsOf(tab)).toEqual(['Groceries: Synced']);
+
+  await server.stop('SIGKILL');
+  db.exec('DELETE FROM edits; DELETE FROM notes WHERE state NOT NULL');
+  await server.resume();
+  await tab.addInitScript(() => {
+    const { put } = IDBObjectStore.prototype;
+    IDBObjectStore.prototype.put = function (...values) {
+      if (this.name === 'removals') console.error('A note was removed again.');
+      return put.apply(this, values);
+    };
+  });
+  await tab.reload();
+  await poll(() => server.textsOf('Ada')).toEqual(['Milk']);
+});
+
 it('renders on a server, and hydrates', async () => {
   const html = renderToString(createElement(App, { user: 'Ada' }));
   expect(html).toContain('Add note');

@@ -1,16 +1,13 @@
 // Runs the guide's blocks for y-websocket, Svelte and Vue as they are printed.
 
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import { docs, setupWSConnection } from '@y/websocket-server/utils';
 import { build } from 'esbuild';
 import { compile } from 'svelte/compiler';
-import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { compileScript, parse } from 'vue/compiler-sfc';
-import { WebSocketServer } from 'ws';
 import { DiskProfiles } from '../../../test-support/browsers/disk-profiles.ts';
 import { PATIENTLY } from '../../common/tabs.ts';
+import { Deployment } from './deployment.ts';
 
 const guide = readFileSync(new URL('../../../docs/guide/documents.md', import.meta.url), 'utf8');
 const block = (language: string) => guide.split(`\`\`\`${language}\n`)[1].split('```')[0];
@@ -80,49 +77,30 @@ async function bundle(modules: Record<string, string>): Promise<string> {
   return outputFiles[0].text;
 }
 
-/** Serves the page and the printed y-websocket server, whose cookie is the user's id. */
-async function serve(modules: Record<string, string>): Promise<string> {
-  const server = createServer((request, response) => {
-    if (request.url === '/page.js')
-      response.setHeader('content-type', 'text/javascript').end(script);
-    else response.end('<!doctype html><body><script type="module" src="/page.js"></script>');
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  onTestFinished(() => {
-    server.close();
-    for (const doc of docs.values()) doc.destroy();
-    docs.clear();
-  });
+/** Serves the page from the printed y-websocket server. */
+async function serve(modules: Record<string, string>): Promise<Deployment> {
+  const server = await Deployment.start('y-websocket-server.ts');
+  onTestFinished(() => server.close());
 
-  const origin = `http://127.0.0.1:${server.address().port}`;
   const notes = readFileSync(new URL('../y-websocket.ts', import.meta.url), 'utf8').replace(
     'wss://example.com',
-    origin.replace('http', 'ws'),
+    server.origin.replace('http', 'ws'),
   );
-  const script = await bundle({ ...modules, './notes.ts': notes });
-
-  const scope = {
-    server,
-    console: { error: vi.fn() }, // a closing browser resets its sockets
-    setupWSConnection,
-    WebSocketServer,
-    userOfCookie: (cookie?: string) => cookie?.replace('user=', ''),
-    mayOpen: (_user: string, name: string) => name !== 'was deleted?',
-  };
-  const source = block('js')
-    .replaceAll(/^import .*/gm, '')
-    .replace('https://example.com', origin);
-  new Function(...Object.keys(scope), source)(...Object.values(scope));
-  return origin;
+  await server.publish({
+    'index.html': '<!doctype html><body><script type="module" src="/page.js"></script>',
+    'page.js': await bundle({ ...modules, './notes.ts': notes }),
+  });
+  return server;
 }
 
 it.each(Object.entries(FRAMEWORKS))('%s follows a document on y-websocket', async (_, modules) => {
-  const url = await serve(modules);
+  const server = await serve(modules);
+  const url = server.origin;
   const tab = await profiles.newPage();
   onTestFinished(() => tab.context().close());
   const errors: Error[] = [];
   tab.on('pageerror', (error) => errors.push(error));
-  const logIn = (value: string) => tab.context().addCookies([{ name: 'user', value, url }]);
+  const logIn = async (user: string) => (await tab.request.post(`${url}/sessions/${user}`)).json();
   const status = () => tab.textContent('p');
   const editors = () => tab.locator('hr').count();
 
@@ -130,10 +108,12 @@ it.each(Object.entries(FRAMEWORKS))('%s follows a document on y-websocket', asyn
   await tab.goto(url);
   await poll(status).toBe('refused');
   await tab.evaluate(() => doc.getText().insert(0, 'Milk'));
-  await logIn('Ada');
+  const { token } = await logIn('Ada');
   await poll(status).toBe('synced');
-  expect(docs.get('first')?.getText().toString()).toBe('Milk');
+  expect(server.stored('Ada', 'first').getText().toString()).toBe('Milk');
 
+  const headers = { authorization: `Bearer ${token}` };
+  await fetch(`${url}/api/notes/was%20deleted%3F?user=Ada`, { method: 'DELETE', headers });
   await tab.evaluate(() => show('was deleted?'));
   await poll(status).toBe('refused');
   expect(await tab.evaluate(() => [doc.isDestroyed, doc.getText().toString()])).toEqual([
