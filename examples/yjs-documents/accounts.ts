@@ -2,6 +2,7 @@
 import { DatabaseSync } from 'node:sqlite';
 import { Router } from 'express';
 
+const YEAR_MS = 365 * 24 * 60 * 60 * 1000;
 const db = new DatabaseSync('sessions.sqlite');
 db.exec('CREATE TABLE IF NOT EXISTS sessions (token TEXT PRIMARY KEY, user TEXT)');
 
@@ -15,7 +16,8 @@ export const accounts: Router = Router()
   .post('/sessions/:user', (request, response) => {
     const token = crypto.randomUUID();
     db.prepare('INSERT INTO sessions VALUES (?, ?)').run(token, request.params.user);
-    response.cookie('token', token, { httpOnly: true, sameSite: 'lax' }); // for y-websocket
+    // Only the y-websocket server reads this, which must last as long as the page's session.
+    response.cookie('token', token, { httpOnly: true, sameSite: 'lax', maxAge: YEAR_MS });
     response.json({ user: request.params.user, token });
   })
   .delete('/sessions/:token', (request, response) => {

@@ -42,14 +42,32 @@ export function list(owner: string) {
   };
 }
 
-/** Returns a note's state, together with its appended edits and any further ones. */
-export function load(id: NoteId, ...more: Uint8Array[]) {
-  const edits = editsOf.all(...id).map(({ edit }) => edit);
+/** Returns a note's state, together with its appended edits. */
+export function load(id: NoteId) {
+  const state = stateOf.get(...id)?.['state'] as Uint8Array | undefined;
+  const edits = editsOf.all(...id).map(({ edit }) => edit as Uint8Array);
+  return salvage(state ?? combine([]), edits);
+}
+
+/** Throws if an update is damaged, which may only show when the result is applied. */
+function combine(updates: Uint8Array[]): Uint8Array {
   const doc = new Y.Doc();
-  for (const update of [stateOf.get(...id)?.['state'], ...edits, ...more]) {
-    if (update instanceof Uint8Array) Y.applyUpdate(doc, update);
+  for (const update of updates) Y.applyUpdate(doc, update);
+  const state = Y.encodeStateAsUpdate(doc);
+  Y.applyUpdate(new Y.Doc(), state);
+  return state;
+}
+
+/** Adds edits to a state. It skips damaged ones, or the note would never load again. */
+function salvage(state: Uint8Array, edits: Uint8Array[]): Uint8Array {
+  try {
+    return edits.length > 0 ? combine([state, ...edits]) : state;
+  } catch (error) {
+    const half = edits.length >> 1;
+    if (half > 0) return salvage(salvage(state, edits.slice(0, half)), edits.slice(half));
+    console.error('Skipped a damaged edit.', error);
+    return state;
   }
-  return Y.encodeStateAsUpdate(doc);
 }
 
 /** Stores an edit, or throws. Appending it is much faster than writing the whole note. */
@@ -71,7 +89,7 @@ export function save(id: NoteId, edit: Uint8Array) {
     }
 
     // Merging drops deleted content, so a note that is too large can still shrink.
-    const state = load(id, edit);
+    const state = combine([load(id), edit]);
     if (state.length > Math.max(MAX_NOTE_BYTES, noteBytes)) {
       throw new Error(`A note can have ${MAX_NOTE_BYTES} bytes.`);
     }
@@ -81,7 +99,7 @@ export function save(id: NoteId, edit: Uint8Array) {
 
 /** Merges a document and the appended edits into the note's row. */
 export function merge(id: NoteId, doc: Y.Doc) {
-  transact(() => replace(id, load(id, Y.encodeStateAsUpdate(doc))));
+  transact(() => replace(id, combine([load(id), Y.encodeStateAsUpdate(doc)])));
 }
 
 export function remove(id: NoteId) {

@@ -33,7 +33,7 @@ export async function refresh(user: string, titles: Y.Map<string>) {
 export async function deleteNote(user: string, titles: Y.Map<string>, name: string) {
   await request(user, 'DELETE', `/api/notes/${encodeURIComponent(name)}`);
   titles.delete(name);
-  await drop(user, name);
+  await notesOf(user).remove(name);
 }
 
 /** The server lists every deleted note each time, so this remembers which ones are gone here. */

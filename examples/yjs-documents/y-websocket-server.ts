@@ -53,21 +53,28 @@ server.on('upgrade', async (request, socket, head) => {
     connection.on('error', console.error);
     if (!admission) return connection.close(4403);
 
-    const { documentName, state } = admission;
-    Y.applyUpdate(getYDoc(documentName), state);
-    setupWSConnection(connection, request, { docName: documentName });
-
-    // The server confirms an edit as soon as it gets one, so it must get only stored ones.
-    const [confirm] = connection.listeners('message');
-    connection.removeAllListeners('message').on('message', (message: ArrayBuffer) => {
-      if (connection.readyState !== connection.OPEN) return;
+    const guard = (act: () => void) => {
       try {
-        store(documentName, message);
-        confirm?.(message);
+        if (connection.readyState === connection.OPEN) act();
       } catch (error) {
         console.error(error);
         connection.close(4409);
       }
+    };
+
+    const { documentName, state } = admission;
+    guard(() => {
+      Y.applyUpdate(getYDoc(documentName), state);
+      setupWSConnection(connection, request, { docName: documentName });
+    });
+
+    // The server confirms an edit as soon as it gets one, so it must get only stored ones.
+    const [confirm] = connection.listeners('message');
+    connection.removeAllListeners('message').on('message', (message: ArrayBuffer) => {
+      guard(() => {
+        store(documentName, message);
+        confirm?.(message);
+      });
     });
   });
 });

@@ -188,6 +188,27 @@ describe.each(['server.ts', 'y-websocket-server.ts'])('%s', (file) => {
     await poll(() => textOf('Gus', 'old')).toBe('Milk, eggs');
   });
 
+  it.each([
+    '01050200c4010001020161c4020001020162c40200020201632701016d016b020400020301710101010001',
+    '01050200c4010101020161c4020001020162c40200020101632701016d016b020000020301710101010001',
+  ])('still loads a note after a damaged edit that decodes (%#)', async (damaged) => {
+    const ida = await logIn('Ida');
+    const note = ida.connect(damaged);
+    await until(note, 'synced');
+    Y.applyUpdate(note.doc, Uint8Array.fromHex('01010100040100044d696c6b00'));
+    await poll(() => textOf('Ida', damaged)).toBe('Milk');
+    const { versions } = await ida.list();
+    note.doc.emit('update', [Uint8Array.fromHex(damaged), null]);
+    await poll(ida.list).not.toMatchObject({ versions });
+
+    note.close();
+    await server.stop('SIGKILL');
+    await server.resume();
+    const later = ida.connect(damaged);
+    await until(later, 'synced');
+    expect(String(later.text)).toBe('Milk');
+  });
+
   it('survives malformed messages and addresses', async () => {
     const hal = await logIn('Hal');
     for (const path of ['/%', '//', '/Hal/%E0']) {

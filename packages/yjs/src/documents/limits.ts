@@ -6,6 +6,8 @@ export const MAX_OPEN_DOCUMENTS = 1000;
  * documents are authenticating, and a browser allows about 200 sockets.
  */
 export const MAX_CONNECTED_DOCUMENTS = 90;
+/** With y-websocket, no turn starts while this many documents have a socket. */
+export const MAX_SOCKETS = 180;
 /** The closed documents that upload at the same time. As many can download. */
 export const MAX_TURNS = 4;
 /** A larger upload gets a socket of its own, where it can neither delay nor break the others. */

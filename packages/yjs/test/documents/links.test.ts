@@ -161,7 +161,44 @@ describe.each(['y-websocket', 'hocuspocus'] as const)('Y87: %s', (kind) => {
     expect(server.attempts.filter((name) => name === 'd0').length).toBeLessThan(9);
   });
 
-  it('waits no longer than the provider for a small edit on a dead socket', async () => {
+  it.each(['open', 'listed'])('lets a sentence pass %s documents that heal', async (how) => {
+    const names = numbered(4);
+    const context = await start(kind, [...names, 'note']);
+    const { browser, sim, server, network, page, addPhoto, expectSentence } = context;
+    const restore = server.backUp();
+    for (const name of names) addPhoto(name, 500_000);
+    network.throttle(Infinity);
+    await browser.settle(page.notes.keepOffline(listOf(names, 2)));
+    await sim.run(2000);
+
+    network.throttle(SLOW);
+    network.drop();
+    restore();
+    if (how === 'open') for (const name of names) page.open(name);
+    else await browser.settle(page.notes.keepOffline(listOf(names, 1)));
+    await sim.run(3000);
+    await expectSentence('note', (piece) => page.jot('note', piece));
+    await sim.runUntil(() => names.every((name) => hasPhoto(server.document(name))), {
+      withinMs: 120_000,
+    });
+  });
+
+  it('retries a large upload soon after the device has slept through it', async () => {
+    const { browser, sim, server, network, page, untilSynced } = await start(kind, ['a']);
+    const document = page.open('a');
+    await untilSynced('a');
+    setPhoto(page, document, 500_000);
+    for (let count = 0; count < 2; count++) {
+      await sim.run(3000);
+      browser.suspend(page, 'pause');
+      network.drop();
+      await sim.run(3_600_000);
+      browser.suspend(page, 'resume');
+    }
+    await sim.runUntil(() => hasPhoto(server.document('a')), { withinMs: 140_000 });
+  });
+
+  it('waits no longer than the provider for an edit on a dead socket', async () => {
     const { sim, server, network, page, untilSynced } = await start(kind, ['a']);
     server.document('a').getMap('files').set('photo', new Uint8Array(200_000));
     const document = page.open('a');
@@ -170,6 +207,12 @@ describe.each(['y-websocket', 'hocuspocus'] as const)('Y87: %s', (kind) => {
     for (const end of network.open) Object.assign(end, { send: () => undefined, emit: () => true });
     page.write(document, 'milk');
     await sim.runUntil(() => server.text('a') === '.milk', { withinMs: 36_000 });
+
+    await untilSynced('a');
+    for (const end of network.open) Object.assign(end, { send: () => undefined, emit: () => true });
+    setPhoto(page, document, 200_001);
+    await sim.run(0);
+    await untilSynced('a', 10_000);
   });
 
   it.each([60_000, 1_000_000])(

@@ -1,5 +1,6 @@
 // Servers that load late, drop an edit, lose their data or shut down.
 import { describe, expect, it } from 'vitest';
+import * as Y from 'yjs';
 import { runAs } from '../virtual-platform.ts';
 import { listOf, numbered, statusesOf, storedText } from './helpers.ts';
 import { type Page, SimulatedBrowser, textOf } from './simulated-browser.ts';
@@ -93,18 +94,18 @@ describe('Y84: a y-websocket server that answers before it has loaded', () => {
     await browser.settle(page.notes.forget());
   });
 
-  it('takes 150 new documents in two rounds, and delays no edit to one', async () => {
+  it('takes 200 new documents in two rounds, and delays no edit to one', async () => {
     const browser = start([]);
     browser.goOffline();
     const [page] = await browser.addReady(1);
-    for (const name of numbered(150)) page.jot(name, 'new');
+    for (const name of numbered(200)) page.jot(name, 'new');
     await browser.sim.run(2000);
     browser.goOnline();
     await browser.sim.runUntil(() => page.snapshot.notUploaded.length === 0, { withinMs: 15_000 });
-    expect(browser.network.open.length).toBeLessThan(100);
+    expect(browser.network.open.length).toBeLessThan(190);
 
-    page.jot('d149', 'er');
-    await browser.sim.runUntil(() => browser.server.text('d149').includes('er'), { withinMs: 200 });
+    page.jot('d199', 'er');
+    await browser.sim.runUntil(() => browser.server.text('d199').includes('er'), { withinMs: 200 });
   });
 });
 
@@ -190,6 +191,20 @@ describe.each(KINDS)('with %s', (kind) => {
       await browser.settle(page.notes.forget());
     });
 
+    it('a document that the server then denies holds up no logout, and stays outdated', async () => {
+      const { browser, server, page } = await restore(kind);
+      server.isLocked = true;
+      await browser.settle(page.notes.keepOffline({ a: 1 }));
+      await browser.sim.run(500);
+      server.verdicts.set('a', 'deny');
+      server.closeDocuments();
+      await browser.sim.run(100);
+      browser.network.drop();
+      await browser.sim.run(10_000);
+      expect(page.snapshot).toMatchObject({ refused: ['a'], notDownloaded: ['a'] });
+      await browser.settle(page.notes.forget());
+    });
+
     it('a reader can also log out immediately', async () => {
       const { browser, server, page } = await restore(kind);
       server.verdicts.set('a', 'read');
@@ -207,6 +222,46 @@ describe.each(KINDS)('with %s', (kind) => {
     });
   });
 });
+
+it.each(['open', 'closed'])(
+  'Y73: a reader whose %s document has redundant formatting is not refused',
+  async (how) => {
+    const browser = new SimulatedBrowser();
+    const stored = browser.server.document('a');
+    browser.server.verdicts.set('a', 'read');
+    const [page] = await browser.addReady(1);
+    const [one, two] = [1, 2].map((clientID) => Object.assign(new Y.Doc(), { clientID }));
+    const send = (from, to) => Y.applyUpdate(to, Y.encodeStateAsUpdate(from));
+    let version = 0;
+    const sync = async (...writers: Y.Doc[]) => {
+      for (const doc of writers) {
+        send(doc, stored);
+        send(stored, doc);
+      }
+      await browser.settle(page.notes.keepOffline({ a: ++version }));
+      await untilSynced(browser, page, 'a');
+    };
+
+    const first = new Y.XmlText('hello world again');
+    one.getXmlFragment('x').insert(0, [first]);
+    await sync(one, two);
+    if (how === 'open') page.open('a');
+    const second = two.getXmlFragment('x').get(0) as Y.XmlText;
+    first.delete(2, 5);
+    second.format(0, 9, { bold: true });
+    first.delete(4, 5);
+    second.format(12, 3, { bold: true });
+    first.format(1, 1, { bold: true });
+    await sync(two);
+    second.delete(0, 5);
+    await sync(one, one, two, one, two, one, two);
+
+    const { doc } = page.open('a');
+    await browser.sim.run(10_000);
+    expect(page.snapshot.statusOf('a')).toBe('synced');
+    expect(String(doc.getXmlFragment('x'))).toBe(String(stored.getXmlFragment('x')));
+  },
+);
 
 it('Y85a: a Hocuspocus server that has lost whole documents is reported once', async () => {
   const browser = new SimulatedBrowser();

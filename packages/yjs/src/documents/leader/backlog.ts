@@ -58,9 +58,9 @@ export class Backlog {
     this.#wakeAfter(backoff.onFailure());
 
     if (failure.type === 'error') return;
-    if (failure.type === 'read-only') this.lost.delete(name);
     const isFirstClose = failure.type === 'closed' && !this.#verdicts.has(name);
     this.#verdicts.set(name, isFirstClose ? 'closed' : 'refused');
+    if (!isFirstClose) this.lost.delete(name);
   }
 
   /** The backoff stays, because a server can accept a document and then close it, over and over. */

@@ -1,7 +1,8 @@
 import type { Awareness } from 'y-protocols/awareness';
+import * as Y from 'yjs';
 import type { Edits } from '../../base/edits.ts';
-import { SWEEP_MS } from '../limits.ts';
-import type { Adapter, AdapterListener } from './adapters.ts';
+import { LARGE_BYTES, SWEEP_MS } from '../limits.ts';
+import { type Adapter, type AdapterListener, STEP_1 } from './adapters.ts';
 import type { Failure } from './backlog.ts';
 import { CHECK_MS, Exchange, type ExchangeOptions } from './exchange.ts';
 import type { Lease } from './providers.ts';
@@ -14,6 +15,8 @@ interface ConnectionOptions extends ExchangeOptions {
   isTransferLarge(): boolean;
   /** Whether it would be one if the server lacked the whole document. */
   isDocumentLarge(): boolean;
+  /** Closes this connection, before its handshake blocks a shared socket. */
+  beforeLargeUpload(): void;
 }
 
 /** One provider, across its sockets. It finds out how an attempt has failed. */
@@ -45,7 +48,8 @@ export class Connection {
     if (this.isLive && exchange.hasAnswered) {
       const isReadOnly = edits.length > 0 && this.#adapter.isReadOnly();
       if (isReadOnly || exchange.isDropping) this.failure ??= { type: 'read-only' };
-      exchange.followUp(this.failure ? null : edits, this.#adapter);
+      if (!this.failure) exchange.followUp(edits, this.#adapter);
+      else if (this.failure.type === 'read-only') exchange.followUp(null, this.#adapter);
     }
 
     if (this.#isTransferring) exchange.waitingSince ??= performance.now();
@@ -98,9 +102,9 @@ export class Connection {
     return this.#lease.isDisplaced();
   }
 
-  /** Whether other documents' messages are waiting behind a slow one. */
-  get isBlocking(): boolean {
-    return !this.isAlone && this.#waitedMs > CHECK_MS;
+  /** Whether it is in the middle of a transfer that takes its time. */
+  get isSlow(): boolean {
+    return this.#waitedMs > CHECK_MS;
   }
 
   /** Whether the server has accepted the login, on a socket that is still open. */
@@ -149,14 +153,20 @@ export class Connection {
 
   #onSync(step: number, body: Uint8Array): void {
     if (this.#isClosed) return;
+    const { doc, isDocumentLarge, beforeLargeUpload, onChange } = this.#options;
     this.#exchange.onSync(step, body, this.#adapter);
-    this.#options.onChange();
+    onChange();
+
+    // The server may have lost more than the ledger knows. Hocuspocus replies after this returns.
+    const mayBlock = step === STEP_1 && !this.isAlone && this.#exchange.isOwed && isDocumentLarge();
+    if (mayBlock && Y.encodeStateAsUpdate(doc, body).length > LARGE_BYTES) beforeLargeUpload();
   }
 
   #onClose(code: number | undefined): void {
     if (this.#isClosed) return;
     const { unconfirmed, isTransferLarge } = this.#options;
-    const waitedMs = this.#waitedMs;
+    // The device may have been asleep.
+    const waitedMs = Math.min(this.#waitedMs, TRANSFER_MS);
 
     // Left to itself, a provider would send the same message again every second. On a shared
     // socket, it may have been another document's.

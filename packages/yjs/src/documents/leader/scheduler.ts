@@ -1,5 +1,5 @@
 import { formatValue } from '@doyen/core/internal';
-import { MAX_CONNECTED_DOCUMENTS } from '../limits.ts';
+import { MAX_CONNECTED_DOCUMENTS, MAX_SOCKETS } from '../limits.ts';
 import type { Progress } from '../protocol.ts';
 import { damaged, failedTo, timedOut } from '../storage-errors.ts';
 import { ANY_GENERATION, type DocumentStore } from '../store.ts';
@@ -233,7 +233,7 @@ export class Scheduler {
     // A document that waits for the server's load has a socket, even after its turn.
     const waiting = loaded.filter(({ isLoading, isOpen }) => isLoading && !isOpen);
     const unseated = names.filter((name) => !seated.has(name));
-    if (waiting.length < MAX_CONNECTED_DOCUMENTS) this.#turns.fill(seated, unseated);
+    if (seated.size + waiting.length < MAX_SOCKETS) this.#turns.fill(seated, unseated);
     for (const name of this.#turns.names) this.#sessionOf(name);
 
     const isBlocked = this.#isBlocked;

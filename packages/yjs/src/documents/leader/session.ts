@@ -1,5 +1,6 @@
 import * as Y from 'yjs';
 import { reportThrown } from '../../base/guard-listeners.ts';
+import { keepRedundantFormatting } from '../formatting.ts';
 import { LARGE_BYTES, MAX_DOCUMENT_BYTES } from '../limits.ts';
 import type { Client, DocumentNotice, Request } from '../protocol.ts';
 import { tooLarge } from '../storage-errors.ts';
@@ -62,6 +63,7 @@ export class Session {
       onChange: host.onChange,
     });
 
+    keepRedundantFormatting(this.#doc);
     this.#doc.on('update', (update) => this.#onUpdate(update));
     this.#loaded = this.ledger.load().then(() => {
       this.isLoaded = true;
@@ -146,6 +148,7 @@ export class Session {
         unconfirmed: () => ledger.unconfirmed,
         isTransferLarge: () => backlog.transfers.isLarge(name),
         isDocumentLarge: () => this.#bytes > LARGE_BYTES,
+        beforeLargeUpload: () => this.#beforeLargeUpload(),
         wantedVersion: () => this.#wantedVersion,
         onDownloaded: (version) => ledger.setVersion(version),
         onLive: () => this.cursors.onLive(),
@@ -205,8 +208,13 @@ export class Session {
     return this.#connection?.isLoading ?? false;
   }
 
+  get isSlow(): boolean {
+    return this.#connection?.isSlow ?? false;
+  }
+
+  /** Whether other documents' messages are waiting behind a slow one. */
   get isBlocking(): boolean {
-    return this.#connection?.isBlocking ?? false;
+    return this.isSlow && !this.#connection?.isAlone;
   }
 
   get isDisplaced(): boolean {
@@ -252,11 +260,11 @@ export class Session {
     if (isAccepted) backlog.onAccepted(this.name);
   }
 
-  /** The provider sends an edit immediately, and nothing can take it back off the link. */
-  #beforeLargeEdit(): void {
+  /** The provider is about to send it, and nothing could then take it back off the link. */
+  #beforeLargeUpload(): void {
     const { transfers } = this.#host.backlog;
     if (transfers.isLarge(this.name)) return;
-    if (!this.#connection?.isAlone || transfers.large.length > 0) this.disconnect();
+    this.disconnect();
     transfers.setLarge(this.name);
   }
 
@@ -278,7 +286,7 @@ export class Session {
     // The next attempt to connect measures the document.
     this.#bytes += update.length;
     if (this.#isTooLarge) this.#closeConnection();
-    if (isEdit && this.ledger.editBytes + update.length > LARGE_BYTES) this.#beforeLargeEdit();
+    if (isEdit && this.ledger.editBytes + update.length > LARGE_BYTES) this.#beforeLargeUpload();
 
     // An update can release others that were waiting for it, which its author may lack too.
     this.#local = { author: this.#hasGaps ? undefined : author, isEdit };

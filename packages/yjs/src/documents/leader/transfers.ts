@@ -12,6 +12,8 @@ export interface Cut {
 interface Transfer {
   /** False while the document is only suspected of having broken a shared socket. */
   isLarge: boolean;
+  /** Whether it has been cut on a socket of its own. */
+  wasCut?: boolean;
   rest?: Backoff;
   hasTimedOut?: boolean;
 }
@@ -32,11 +34,12 @@ export class Transfers {
     if (!this.isLarge(name)) this.#transfers.set(name, { isLarge: true });
   }
 
-  /** Only a transfer that has had the link to itself is followed by a rest. */
+  /** The first cut may be an outage, or the fault of other transfers, so no rest follows it. */
   onCut(name: string, { wasAlone, waitedMs }: Cut): void {
+    this.postpone(name);
     const transfer = this.#transfers.get(name);
-    if (!transfer?.isLarge) {
-      this.#transfers.set(name, { isLarge: wasAlone });
+    if (!transfer?.wasCut) {
+      this.#transfers.set(name, { isLarge: wasAlone, wasCut: wasAlone });
       return;
     }
 
@@ -44,7 +47,6 @@ export class Transfers {
     transfer.rest ??= new Backoff(Math.max(waitedMs, MIN_REST_MS), MAX_REST_MS);
     transfer.hasTimedOut = waitedMs > SWEEP_MS;
     this.#wakeAfter(transfer.rest.onFailure());
-    this.postpone(name);
   }
 
   /** Moves a document to the back of the queue. */

@@ -8,12 +8,13 @@ interface Candidate {
   readonly name: string;
   readonly hasWork: boolean;
   readonly isLive: boolean;
+  readonly isSlow: boolean;
 }
 
 interface Turn {
   /** When it gives way to a waiting document, unless the server has answered by then. */
   readonly until: number;
-  readonly isLarge: boolean;
+  readonly kind: Kind;
 }
 
 /** Decides which of the documents without a seat may connect. */
@@ -31,7 +32,8 @@ export class Turns {
   /** Ends a document's turn once it no longer needs that. */
   review({ name, hasWork, isLive }: Candidate, { isSeated }: { readonly isSeated: boolean }): void {
     const isLarge = this.kindOf(name) === 'large';
-    if (this.#turns.get(name)?.isLarge === !isLarge) this.#turns.delete(name);
+    const turn = this.#turns.get(name);
+    if (turn && isLarge !== (turn.kind === 'large')) this.#turns.delete(name);
 
     if (isSeated || !hasWork || this.#backlog.isResting(name)) {
       if (this.#turns.delete(name) && !hasWork) this.#backlog.onTurnFinished();
@@ -57,11 +59,12 @@ export class Turns {
 
       if (this.kindOf(name) === 'upload') {
         // Offline, downloads would go first when the server is back.
-        for (const each of this.#holders('download')) if (!this.#isLive(each)) this.delete(each);
+        const idle = this.#holders('download').filter((each) => !this.#isLive(each));
+        for (const each of idle) this.delete(each);
       } else if (this.#holders('upload').some((each) => !this.#isOverdue(each))) {
         return;
       }
-      if (!this.#tryToStart(name, MAX_TURNS)) return;
+      if (!this.#tryToStart(name, MAX_TURNS + this.#extraTurnsFor(name))) return;
     }
   }
 
@@ -82,6 +85,13 @@ export class Turns {
     return [...this.#turns.keys()];
   }
 
+  /** A small upload can bring a large download, for which the next one must not wait. */
+  #extraTurnsFor(name: string): number {
+    if (this.kindOf(name) !== 'upload') return 0;
+    const slow = this.#holders('upload').filter((each) => this.#find(each)?.isSlow);
+    return Math.min(slow.length, MAX_TURNS);
+  }
+
   /** At the limit, this takes an overdue turn that the server has not answered. */
   #tryToStart(name: string, limit: number): boolean {
     const rivals = this.#holders(this.kindOf(name));
@@ -98,11 +108,15 @@ export class Turns {
 
   #start(name: string): void {
     const until = performance.now() + this.#backlog.turnMs;
-    this.#turns.set(name, { until, isLarge: this.kindOf(name) === 'large' });
+    this.#turns.set(name, { until, kind: this.kindOf(name) });
   }
 
+  /** A download that finds something to upload stays one, or it could take every upload's turn. */
   #holders(kind: Kind): string[] {
-    return this.names.filter((name) => this.kindOf(name) === kind);
+    const holders = [...this.#turns].filter(
+      ([name, turn]) => (turn.kind === 'upload' ? this.kindOf(name) : turn.kind) === kind,
+    );
+    return holders.map(([name]) => name);
   }
 
   #isOverdue(name: string): boolean {

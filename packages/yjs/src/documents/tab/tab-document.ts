@@ -8,6 +8,7 @@ import * as Y from 'yjs';
 import { covers, updateBeyond } from '../../base/edits.ts';
 import { guardListeners } from '../../base/guard-listeners.ts';
 import { mergeUpdates } from '../../base/update.ts';
+import { keepRedundantFormatting } from '../formatting.ts';
 import type { Client, DocumentNotice } from '../protocol.ts';
 import { damaged, failedTo } from '../storage-errors.ts';
 import { ANY_GENERATION, type DocumentStore, newRowKey } from '../store.ts';
@@ -84,6 +85,7 @@ export class TabDocument {
     });
 
     guardListeners(doc, awareness);
+    keepRedundantFormatting(doc);
     watchSubdocuments(name, doc);
     doc.on('update', (update, origin) => origin !== this && this.#onEdit(update));
     doc.on('beforeTransaction', ({ origin }) => (this.#isEditing ||= origin !== this));
