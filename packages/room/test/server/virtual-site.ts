@@ -80,7 +80,7 @@ export function startVirtualSite(seed: number, oneWayMs: number) {
   }
 
   return {
-    WebSocket: PageSocket,
+    WebSocket: PageSocket as unknown as typeof WebSocket,
 
     /** Drops every socket, and refuses new ones. */
     kill(): void {
