@@ -2,7 +2,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import * as Y from 'yjs';
 import { runAs } from '../virtual-platform.ts';
-import { numbered, setPhoto, storedCopy, storedText } from './helpers.ts';
+import { numbered, setPhoto, statusesOf, storedCopy, storedText } from './helpers.ts';
 import { SimulatedBrowser } from './simulated-browser.ts';
 
 async function startOffline() {
@@ -81,6 +81,28 @@ describe('Y82: offline,', () => {
     browser.goOnline();
     await sim.runUntil(() => page.snapshot.statusOf('a') === 'synced', { withinMs: 5000 });
   });
+});
+
+it('Y71c: an edit that builds on a lost one holds up nothing, and is uploaded if that returns', async () => {
+  const { browser, sim, disk, page } = await startOffline();
+  const tab = new Y.Doc();
+  const updates: Uint8Array[] = [];
+  tab.on('update', (update) => updates.push(update));
+  tab.getText().insert(0, 'lost');
+  tab.getText().insert(4, ' and found');
+  const [tables] = disk.databases.values();
+  const store = (id: string, value: Uint8Array) =>
+    tables.get('edits').set(JSON.stringify(['a', '0', id]), { key: ['a', 0, id], value });
+
+  store('second', updates[1]);
+  const seen = statusesOf(page, 'a');
+  browser.goOnline();
+  await sim.run(30_000);
+  expect([browser.server.attempts, seen.has('refused')]).toEqual([['a'], false]);
+  expect([page.snapshot.notUploaded, disk.rows('edits')]).toEqual([[], []]);
+
+  store('first', updates[0]);
+  await sim.runUntil(() => browser.server.text('a') === 'lost and found');
 });
 
 it('Y79: opening a document waits for no removal of another', async () => {

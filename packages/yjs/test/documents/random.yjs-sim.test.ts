@@ -419,7 +419,8 @@ const describeEdit = ({ name, page, description, at }: Edit): string =>
   `${page.id}'s ${description} in ${name} at ${at}`;
 
 describe.each(KINDS)('with %s', (kind) => {
-  it.each(seeds(6))(
+  // In schedule 751, a full disk loses an edit on which a stored one builds.
+  it.each([...seeds(6), ...(kind === 'y-websocket' ? [751] : [])])(
     'Y70, Y71, Y74, Y79, Y85: every edit ends on the server, and no status is untrue (seed %i)',
     async (seed) => {
       const story = new Story(kind, seed);

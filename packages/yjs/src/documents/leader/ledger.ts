@@ -52,6 +52,7 @@ export class Ledger {
   /** Whether the disk has edits that could not be read yet. */
   #hasUnreadEdits: boolean;
   #loading = Promise.resolve();
+  #isShelving = false;
   #isDamaged = false;
   #readError: string | undefined;
   #writeError: string | undefined;
@@ -100,13 +101,30 @@ export class Ledger {
     this.version = version;
   }
 
-  confirm(receipt: Receipt): void {
+  confirm(receipt: Pick<Receipt, 'has'>): void {
     for (const [id, { key, update, content }] of this.#edits) {
       if (!receipt.has(content)) continue;
       this.#edits.delete(id);
       this.#changes.copies.push(update);
       this.#changes.obsolete.push(key);
     }
+  }
+
+  /**
+   * Moves the edits to the copies if they build on one that a tab has taken along. No server could
+   * confirm them, and no tab shows them. If that edit turns up, they are uploaded with it.
+   */
+  async shelveOrphans(hasOnlyOrphans: () => boolean): Promise<void> {
+    if (this.#isShelving || this.hasFailed || !hasOnlyOrphans()) return;
+
+    // The missing edit may be in a row that its tab never reported.
+    this.#isShelving = true;
+    await this.load({ isFirst: false });
+    this.#isShelving = false;
+    if (this.hasFailed || !hasOnlyOrphans()) return;
+
+    this.confirm({ has: () => true });
+    this.#options.onChange();
   }
 
   /** Stores the edits that the leader has only been told about. */

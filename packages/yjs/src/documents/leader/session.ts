@@ -113,6 +113,7 @@ export class Session {
     const connection = this.#connection;
 
     if (connection) ledger.confirm(connection.receipt);
+    if (this.#hasGaps) void ledger.shelveOrphans(() => this.#hasOnlyOrphans);
     const failure = connection?.review();
 
     if (connection?.isSynced) this.#onSynced({ isAccepted: !failure && !ledger.hasEdits });
@@ -246,6 +247,12 @@ export class Session {
   get #hasGaps(): boolean {
     const { pendingStructs, pendingDs } = this.#doc.store;
     return Boolean(pendingStructs || pendingDs);
+  }
+
+  /** Whether edits are left although the server has all that the document could apply. */
+  get #hasOnlyOrphans(): boolean {
+    if (!this.ledger.hasEdits || !this.isSynced || this.isLoading) return false;
+    return this.#connection?.receipt.has(Y.snapshot(this.#doc)) ?? false;
   }
 
   get #isTooLarge(): boolean {
