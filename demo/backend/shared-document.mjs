@@ -39,6 +39,8 @@ export class SharedDocument {
     // server restarts, and a sample that has been deleted stays deleted.
     this.#doc.clientID = 0;
     this.#doc.getText('text').insert(0, sample);
+    // After an empty answer, a page keeps its socket for 10 s, in case the server is still loading.
+    this.#doc.getMap('note').set('exists', true);
 
     // The server has no cursor of its own.
     this.#awareness.setLocalState(null);
