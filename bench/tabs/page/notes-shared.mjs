@@ -3,10 +3,11 @@ import { HocuspocusProvider, HocuspocusProviderWebsocket } from '@hocuspocus/pro
 import { notesPage } from './notes.mjs';
 
 const { url, user } = Object.fromEntries(new URLSearchParams(location.search));
-let leadership;
+/** One for each run of the factory. */
+const signals = [];
 
 const notesOf = sharedDocuments('notes', ({ signal }) => {
-  leadership = signal;
+  signals.push(signal);
   const websocketProvider = new HocuspocusProviderWebsocket({ url });
   signal.onabort = () => websocketProvider.destroy();
   return (name, document) =>
@@ -40,5 +41,5 @@ globalThis.page = {
   },
 
   whenUploaded: () => when(({ notUploaded }) => notUploaded.length === 0),
-  isLeader: () => leadership?.aborted === false,
+  isLeader: () => signals.some(({ aborted }) => !aborted),
 };
