@@ -227,8 +227,9 @@ export class Scheduler {
     const seated = new Set(small.slice(0, MAX_CONNECTED_DOCUMENTS));
     this.#seated = seated;
 
-    for (const session of loaded)
+    for (const session of loaded) {
       this.#turns.review(session, { isSeated: seated.has(session.name) });
+    }
 
     // A document that waits for the server's load has a socket, even after its turn.
     const waiting = loaded.filter(({ isLoading, isOpen }) => isLoading && !isOpen);
