@@ -37,6 +37,7 @@ class Story {
   /** Until then, a tab may hold edits that the disk never got. */
   #diskLagsUntil = 0;
   #restoreBackup: () => void;
+  #wasCleared = false;
   #count = 0;
 
   constructor(kind: Kind, seed: number) {
@@ -112,7 +113,8 @@ class Story {
     },
     restore: async () => {
       // What neither the disk nor the server has is gone, and so are the edits that build on it.
-      if (this.#browser.sim.now < this.#diskLagsUntil) return;
+      // A document whose site data was cleared also offers the server nothing until its next edit.
+      if (this.#browser.sim.now < this.#diskLagsUntil || this.#wasCleared) return;
       this.#browser.goOffline();
       await this.#work(1500);
 
@@ -156,6 +158,7 @@ class Story {
         [...page.documents].some(([{ doc }, each]) => each === name && has(doc, content));
       this.#edits = this.#edits.filter(isOpen);
       this.#listed.clear();
+      this.#wasCleared = true;
       await this.#browser.clearSiteData();
       await this.#run(1000);
     },
@@ -418,9 +421,11 @@ function isIdle({ snapshot, documents }: Page): boolean {
 const describeEdit = ({ name, page, description, at }: Edit): string =>
   `${page.id}'s ${description} in ${name} at ${at}`;
 
+/** In each of these schedules, a full disk rejects an edit on which a stored one builds. */
+const GAP_SEEDS = [751, 1268, 1290];
+
 describe.each(KINDS)('with %s', (kind) => {
-  // In schedule 751, a full disk loses an edit on which a stored one builds.
-  it.each([...seeds(6), ...(kind === 'y-websocket' ? [751] : [])])(
+  it.each([...seeds(6), ...(kind === 'silent' ? GAP_SEEDS : [])])(
     'Y70, Y71, Y74, Y79, Y85: every edit ends on the server, and no status is untrue (seed %i)',
     async (seed) => {
       const story = new Story(kind, seed);

@@ -102,6 +102,8 @@ export class Session {
   edit({ client, key, update }: Request & { type: 'edit' }): void {
     this.#apply(update, { author: client, isEdit: true });
     this.ledger.addEdit({ key, update }, { isStored: false });
+    // A closing tab's last edit can arrive after the tab has left.
+    if (!this.#readers.has(client)) this.ledger.secureEdits();
     // The edit may have deleted what was too large.
     this.#host.backlog.transfers.hurry(this.name);
   }

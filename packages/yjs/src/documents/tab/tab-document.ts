@@ -229,15 +229,16 @@ export class TabDocument {
     // Since a clearing, it may have received edits that only it has left.
     if (this.#subscription.awaited === 'opened') this.#copy.isCleared = false;
 
-    const theirs = Y.decodeSnapshot(notice.snapshot);
-    if (!covers(theirs, Y.snapshot(this.#doc))) this.#share(updateBeyond(theirs, this.#doc));
-
     this.#subscription.isAnswered = true;
     this.#subscription.awaited = undefined;
     // The leader has read the same rows, and reports what is still wrong with them.
     this.#readError = undefined;
-    this.#owner.onChange();
+
+    // This comes first, because it can release a stored edit that was waiting behind a gap.
     this.#apply(notice);
+    const theirs = Y.decodeSnapshot(notice.snapshot);
+    if (!covers(theirs, Y.snapshot(this.#doc))) this.#share(updateBeyond(theirs, this.#doc));
+    this.#owner.onChange();
   }
 
   #onEdit(update: Uint8Array): void {
