@@ -41,6 +41,8 @@ describe('what 0.5 stored', () => {
     const { home, tab } = await startOn(readSample());
     await eventually(tab.snapshot).toEqual(WAITING);
     expect(await tab.read(Object.keys(WORDS))).toEqual(WORDS);
+    // Unlike reading, this waits for the leader, which could otherwise still have a document open.
+    await tab.remove('unused');
 
     await home.writeOnServer({ diary: 'sun', photos: 'beach' });
     home.goOnline();
