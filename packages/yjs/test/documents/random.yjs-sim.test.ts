@@ -37,7 +37,6 @@ class Story {
   /** Until then, a tab may hold edits that the disk never got. */
   #diskLagsUntil = 0;
   #restoreBackup: () => void;
-  #wasCleared = false;
   #count = 0;
 
   constructor(kind: Kind, seed: number) {
@@ -113,8 +112,7 @@ class Story {
     },
     restore: async () => {
       // What neither the disk nor the server has is gone, and so are the edits that build on it.
-      // A document whose site data was cleared also offers the server nothing until its next edit.
-      if (this.#browser.sim.now < this.#diskLagsUntil || this.#wasCleared) return;
+      if (this.#browser.sim.now < this.#diskLagsUntil) return;
       this.#browser.goOffline();
       await this.#work(1500);
 
@@ -158,7 +156,6 @@ class Story {
         [...page.documents].some(([{ doc }, each]) => each === name && has(doc, content));
       this.#edits = this.#edits.filter(isOpen);
       this.#listed.clear();
-      this.#wasCleared = true;
       await this.#browser.clearSiteData();
       await this.#run(1000);
     },
@@ -322,7 +319,7 @@ class Story {
     const { sim, server } = browser;
     this.#goOnline({ hasEvent: false });
     // A second round finds a status that does not last.
-    for (let count = 0, idleCount = 0; count < 15 && idleCount < 2; count++) {
+    for (let count = 0, idleCount = 0; count < 10 && idleCount < 2; count++) {
       await this.#run(10_000);
       idleCount = browser.awake.every(isIdle) ? idleCount + 1 : 0;
     }
