@@ -377,6 +377,29 @@ it("Y78: a cleared tab passes on another tab's edit that no disk has", async () 
   await browser.sim.runUntil(() => browser.server.text('a') === 'milk');
 });
 
+it.each(KINDS)(
+  'Y78, Y85: a cleared tab uploads what a restored server has lost (%s)',
+  async (kind) => {
+    const browser = new SimulatedBrowser(kind);
+    const { sim, server } = browser;
+    const [page] = await browser.addReady(1);
+    const document = page.open('a');
+    page.write(document, 'one ');
+    await sim.run(15_000);
+    const restore = server.backUp();
+    page.write(document, 'two');
+    await sim.run(15_000);
+
+    browser.goOffline();
+    await browser.clearSiteData();
+    await sim.run(5000);
+    restore();
+    browser.goOnline();
+    await sim.runUntil(() => page.snapshot.statusOf('a') === 'synced', { withinMs: 60_000 });
+    expect(server.text('a')).toBe('one two');
+  },
+);
+
 it.each([false, true])('Y79: remove() closes every tab (full disk: %s)', async (isFull) => {
   const browser = new SimulatedBrowser();
   browser.goOffline();

@@ -24,6 +24,8 @@ export interface DocumentOwner {
   isReported(name: string): boolean;
   /** Whether it has this document in `notStored`. */
   isUnstored(name: string): boolean;
+  /** Whether it has this document in `connected`. */
+  isConnected(name: string): boolean;
   onChange(): void;
 }
 
@@ -39,6 +41,8 @@ interface Subscription {
   isAnswered: boolean;
   /** What must happen before the leader's list is known to account for this document's content. */
   awaited: 'opened' | 'report' | undefined;
+  /** Whether the request went to a leader that had synced, and so has all that the server has. */
+  readonly isAfterSync?: true;
 }
 
 /** The document's place on the disk, until site data is cleared. */
@@ -133,6 +137,14 @@ export class TabDocument {
   onReport(): void {
     if (this.#subscription.awaited === 'report') this.#subscription.awaited = undefined;
     this.#discardIfUploaded();
+
+    // After a clearing, the leader lacks everything until it has synced. Only then does its answer
+    // show whether this tab has the last copy of something, as after the server was restored.
+    const isUnchecked = this.#copy.isCleared && this.isAttached && !this.#subscription.isAfterSync;
+    if (isUnchecked && this.#owner.isConnected(this.name)) {
+      this.#subscription = { isAnswered: false, awaited: undefined, isAfterSync: true };
+      this.#sendOpen();
+    }
   }
 
   /**
@@ -237,7 +249,10 @@ export class TabDocument {
     // This comes first, because it can release a stored edit that was waiting behind a gap.
     this.#apply(notice);
     const theirs = Y.decodeSnapshot(notice.snapshot);
-    if (!covers(theirs, Y.snapshot(this.#doc))) this.#share(updateBeyond(theirs, this.#doc));
+    if (!covers(theirs, Y.snapshot(this.#doc))) {
+      if (this.#subscription.isAfterSync) this.#copy.isCleared = false;
+      this.#share(updateBeyond(theirs, this.#doc));
+    }
     this.#owner.onChange();
   }
 

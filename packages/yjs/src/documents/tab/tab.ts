@@ -43,6 +43,7 @@ export class Tab {
       link: this.#connect(),
       isReported: (name) => this.#notUploaded.has(name),
       isUnstored: (name) => this.#progress.notStored.includes(name),
+      isConnected: (name) => this.#connected.has(name),
       onChange: () => this.#changed(),
     });
     this.#documents.set(document.client, document);
