@@ -2,7 +2,7 @@ import type { TestOptions } from 'vitest';
 
 /**
  * Options for a test or a `describe()` that only the nightly run needs, because the gate plays the
- * same story on another server, runtime or package manager.
+ * same story on another server, runtime, package manager or simulated network.
  */
 export const REPEAT: TestOptions = { tags: ['repeat'] };
 

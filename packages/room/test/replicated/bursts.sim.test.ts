@@ -1,5 +1,6 @@
 // What a burst of calls costs a page that renders `preview`, and what that page shows meanwhile.
 import { describe, expect, test } from 'vitest';
+import { repeatIf } from '../../../../test-support/repeats.ts';
 import { type ActionContext, replicated } from '../../src/replicated/index.ts';
 import { usedRoom } from './named-room.ts';
 import { drive, MODES, type Mode, simulateMode } from './room.ts';
@@ -34,7 +35,10 @@ async function openBoard(mode: Mode) {
   return { sim, meter, board, host: board(hostId), guest, guestId, page, paste };
 }
 
-describe.each(MODES)('%s', (mode) => {
+// A preview is the page's own work, whichever engine carries the calls.
+for (const mode of MODES) describe(mode, repeatIf(mode !== 'devices'), () => playBursts(mode));
+
+function playBursts(mode: Mode): void {
   test.each([
     ['succeed', String],
     ['partly fail', (at: number) => (at % 10 === 0 ? `invalid ${at}` : `${at}`)],
@@ -97,7 +101,7 @@ describe.each(MODES)('%s', (mode) => {
     expect(await drive(sim, refused)).toEqual(cards);
     await drive(sim, pasted);
   });
-});
+}
 
 test('R22b: a burst that an earlier page has saved is previewed at most twice per call', async () => {
   const { sim, meter, board, guestId, paste } = await openBoard('devices');

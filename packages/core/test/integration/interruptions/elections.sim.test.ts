@@ -2,6 +2,7 @@
 // interrupts each kind of quorum election after every one of its steps instead.
 import { describe, expect, it } from 'vitest';
 import { BATCH } from '../../../../../test-support/fault-schedules/schedule-count.ts';
+import { repeatIf } from '../../../../../test-support/repeats.ts';
 import {
   eventsOf,
   follows,
@@ -13,6 +14,7 @@ import { quorum } from '../../../src/engines/mesh/quorum.ts';
 import type { Simulation } from '../../../src/testing/simulator/simulate.ts';
 
 const VOTERS = ['n1', 'n2', 'n3'];
+const LATENCIES_MS = [5, 150];
 /** An undisturbed election has about ten steps. Split votes repeat them. */
 const MAX_STEPS = 20;
 /** An election is over once nothing has happened for longer than a resignation's cooldown. */
@@ -49,16 +51,18 @@ interface Election {
 
 describe.each([true, false])('an interrupted election with preVote: %s', (preVote) => {
   describe.each(['anyone', 'the same leader', 'a last resort'] as const)('won by %s', (winner) => {
-    it.each(keysOf(CAUSES))(
-      'Q3c, Q5, Q6d: has one lease at a time, and ends with a leader (%s)',
-      async (cause) => {
-        for (const latencyMs of [5, 150]) {
+    for (const [index, cause] of keysOf(CAUSES).entries()) {
+      for (const latencyMs of LATENCIES_MS) {
+        // In the gate, each winner and cause meets one latency with `preVote`, and one without.
+        const isRepeat = latencyMs !== LATENCIES_MS[(index + Number(preVote)) % 2];
+        const title = 'Q3c, Q5, Q6d: has one lease at a time, and ends with a leader';
+        it(`${title} (${cause}, ${latencyMs} ms)`, repeatIf(isRepeat), async () => {
           for (const fault of keysOf(FAULTS)) {
             await sweep({ cause, winner, preVote, latencyMs }, fault);
           }
-        }
-      },
-    );
+        });
+      }
+    }
   });
 });
 
