@@ -18,7 +18,8 @@
  *   after a backoff. Check the `cause`.
  * - `work-blocked`: this member wants the job, but the leader cannot hand over to it, and does not
  *   run the job itself. Provide what the message names, or give the job a cluster of its own. A new
- *   member also emits it while it waits to hear whether another one runs the job.
+ *   member also emits it while it waits to hear whether another one runs the job, and an older one
+ *   while the job keeps failing on a higher `version`.
  * - `work-stuck`: `lead()` work from an earlier term has not settled, so it cannot run in this one.
  *   Make it return when `term.signal` aborts.
  * - `leader-stalled`: this member lost leadership because its thread was blocked or suspended.

@@ -49,6 +49,3 @@ export const MAX_REDIAL_MS = 2000;
  * and still leaves time to replace a dead socket before the page carries on alone (R11).
  */
 export const WAKE_REPLY_MS = 2500;
-
-/** How long a job or a service fails before its leader's turn counts as failed (J1b, J9d). */
-export const MIN_FAILING_MS = 5000;

@@ -27,6 +27,8 @@ export class Succession implements Feature {
   readonly #engine: Engine;
   readonly #explainHandover: ExplainHandover;
   #former: Former | null = null;
+  /** Whether the last predecessor stepped down without naming a successor. */
+  wasVacated = false;
 
   constructor(engine: Engine, explainHandover: ExplainHandover) {
     this.#engine = engine;
@@ -56,6 +58,7 @@ export class Succession implements Feature {
     if (isSame && (epoch === former.epoch || previous !== null)) return null;
 
     const fate = this.#fateOf(former, change);
+    this.wasVacated = fate === 'vacated';
     const isPlanned = fate === 'vacated' || fate === 'transferred';
     const reason = (isPlanned && this.#explainHandover(former.member, leader)) || fate;
     return Object.freeze({ id: former.member.id, reason });

@@ -1,6 +1,6 @@
+// When older code runs. failing-deploy.sim.test.ts has the cases in which it must not.
 import { describe, expect, it } from 'vitest';
-import { service } from '../../src/features/service/index.ts';
-import { SETUPS, type Setup, versionedCluster } from './versioned-cluster.ts';
+import { RESOURCES, SETUPS, start } from './versioned-cluster.ts';
 
 const MINUTE = 60_000;
 /**
@@ -9,17 +9,7 @@ const MINUTE = 60_000;
  */
 const MAX_LOST_TURNS = 7;
 const MAX_IDLE_MS = 35_000;
-const RESOURCES = SETUPS.filter((setup) => setup.startsWith('a resource'));
 const TABS = ['a job among tabs', 'a resource'] as const;
-
-/** Starts a cluster, in which a member with the highest version does the work. */
-async function start(setup: Setup, versions = [1, 1, 2], options = {}) {
-  const cluster = versionedCluster(setup, versions, options);
-  await cluster.sim.run(20_000);
-  const version = () => cluster.versionOf.get(cluster.worker());
-  expect(version()).toBe(Math.max(...versions));
-  return { ...cluster, version, from: cluster.sim.now };
-}
 
 describe.each(SETUPS)('%s whose newest code cannot hold it', (setup) => {
   it.each([
@@ -43,40 +33,17 @@ describe.each(SETUPS)('%s whose newest code cannot hold it', (setup) => {
     expect(idleSince(from).totalMs).toBeLessThan(MAX_IDLE_MS);
   });
 
-  it('J9d: gives way if it throws, and returns once it works', async () => {
-    const { sim, bugs, version, idleSince, from } = await start(setup);
-    bugs.set('n3', 'throws');
-    await sim.run(10 * MINUTE);
-    // A resource that is open fails by calling `fail()`, which starts a turn of 35 s.
-    expect(idleSince(from).totalMs).toBeLessThan(setup.startsWith('a job') ? 33_000 : 55_000);
-
-    bugs.clear();
-    await sim.run(13 * MINUTE);
-    expect(version()).toBe(2);
-  });
-
-  it('J9d: costs each member of a broken deploy the same few turns', async () => {
-    const { sim, bugs, idleSince, from } = await start(setup, [1, 1, 1, 2, 2]);
-    bugs.set('n4', 'throws').set('n5', 'throws');
-    await sim.run(10 * MINUTE);
-    expect(idleSince(from).totalMs).toBeLessThan(setup.startsWith('a job') ? 66_000 : 100_000);
-  });
-
   it('J9d: goes to the next version down, and not to the oldest', async () => {
     const { sim, bugs, starts } = await start(setup, [1, 2, 3]);
     const earlier = starts.length;
-    bugs.set('n3', 'throws');
-    await sim.run(MINUTE);
+    bugs.set('n3', 'blocks');
+    await sim.run(3 * MINUTE);
     expect(new Set(starts.slice(earlier))).toEqual(new Set(['n3', 'n2']));
   });
 
   it('J9d: is taken back by a reload without a wait', async () => {
-    const { sim, bugs, version } = await start(setup);
-    bugs.set('n3', 'throws');
-    await sim.run(45_000);
-    expect(version()).toBe(1);
-
-    bugs.clear();
+    const { sim, version, keepHanging } = await start(setup);
+    await keepHanging('n3');
     sim.leave('n3');
     await sim.run(1000);
     sim.restart('n3');
@@ -91,6 +58,16 @@ describe.each(SETUPS)('%s whose newest code cannot hold it', (setup) => {
     await sim.runUntil(() => version() === 2, { withinMs: sim.isOfTabs ? 500 : 16_000 });
   });
 
+  it('J9d: returns after each of several hangs that are minutes apart', async () => {
+    const { sim, pause, version } = await start(setup);
+    for (let hang = 0; hang < 4; hang += 1) {
+      pause('n3', 12_000);
+      await sim.run(12_000);
+      await sim.runUntil(() => version() === 2, { withinMs: sim.isOfTabs ? 600 : 16_000 });
+      await sim.run(2 * MINUTE);
+    }
+  });
+
   it('J9d: does not count a page that freezes, however often', async () => {
     const { sim, version } = await start(setup);
     for (let round = 0; round < 5; round += 1) {
@@ -100,24 +77,6 @@ describe.each(SETUPS)('%s whose newest code cannot hold it', (setup) => {
       await sim.runUntil(() => version() === 2, { withinMs: 10_000 });
       await sim.run(5000);
     }
-  });
-
-  it('J9d: returns to the newest code after each outage of its server', async () => {
-    const { sim, bugs, version, idleSince } = await start(setup, [1, 2, 2]);
-    for (let outage = 0; outage < 3; outage += 1) {
-      for (const id of sim.ids) bugs.set(id, 'throws');
-      await sim.run(90_000);
-      bugs.clear();
-      const endedAt = sim.now;
-      await sim.run(4 * MINUTE);
-      expect(version()).toBe(2);
-      expect(idleSince(endedAt).totalMs).toBeLessThan(15_000);
-    }
-
-    // The other newer member has been blamed for none of those outages.
-    sim.leave(sim.node('n2').leadership.isSelf ? 'n2' : 'n3');
-    await sim.run(10_000);
-    expect(version()).toBe(2);
   });
 
   it('J9d: gets the next turn if the old code refuses to run', async () => {
@@ -162,16 +121,13 @@ describe.each(TABS)('%s whose newest tab hangs', (setup) => {
 });
 
 describe.each(RESOURCES)('%s whose newest code does not open', (setup) => {
-  it.each([
-    ['refused', 36_000],
-    ['stuck opening', 26_000],
-  ] as const)('H3: gives way after a turn if it is %s', async (bug, withinMs) => {
+  it('H3: gives way after a turn if it is stuck opening', async () => {
     const { sim, bugs, idleSince, from, snapshots } = await start(setup);
-    bugs.set('n3', bug);
+    bugs.set('n3', 'stuck opening');
     await sim.run(MINUTE);
-    expect(idleSince(from).totalMs).toBeLessThan(withinMs);
+    expect(idleSince(from).totalMs).toBeLessThan(26_000);
     expect(snapshots.get('n1')).toMatchObject({ status: 'ready', isOutdated: true });
-    expect(snapshots.get('n3')).toMatchObject({ status: 'ready', isLeader: false });
+    expect(snapshots.get('n3')).toMatchObject({ status: 'connecting', isLeader: false });
   });
 
   it('H3: gives way although it has recovered from an outage in the same term', async () => {
@@ -180,9 +136,26 @@ describe.each(RESOURCES)('%s whose newest code does not open', (setup) => {
     await sim.run(15_000);
     bugs.clear();
     await sim.run(5 * MINUTE);
-    bugs.set('n3', 'refused');
+    bugs.set('n3', 'stuck opening');
     await sim.run(40_000);
     expect(version()).toBe(1);
+  });
+
+  it('J9d: reaches the oldest code if two newer versions are stuck opening', async () => {
+    const { sim, bugs, version } = await start(setup, [1, 2, 3]);
+    bugs.set('n2', 'stuck opening').set('n3', 'stuck opening');
+    await sim.runUntil(() => version() === 1, { withinMs: 4 * MINUTE });
+  });
+
+  it('J9d: does not keep giving way while the server answers nobody', async () => {
+    const { sim, bugs, starts, version } = await start(setup, [1, 2]);
+    for (const id of sim.ids) bugs.set(id, 'stuck opening');
+    await sim.run(2 * MINUTE);
+    const earlier = starts.length;
+    await sim.run(10 * MINUTE);
+    bugs.clear();
+    await sim.runUntil(() => version() === 2, { withinMs: MINUTE });
+    expect(starts.slice(earlier)).not.toContain('n1');
   });
 
   it.each(['refused', 'stopped'] as const)(
@@ -199,7 +172,7 @@ describe.each(RESOURCES)('%s whose newest code does not open', (setup) => {
         await sim.run(20_000);
       }
 
-      bugs.set('n4', 'refused');
+      bugs.set('n4', 'stuck opening');
       await sim.run(50_000);
       bugs.delete('n4');
       await sim.runUntil(() => version() === 2, { withinMs: 2 * MINUTE });
@@ -221,38 +194,45 @@ describe.each(RESOURCES)('%s whose newest code does not open', (setup) => {
     const options = { preferVisible: { afterMs: 2000 } };
     const { sim, bugs, idleSince, from } = await start(setup, [1, 1, 2], options);
     for (const id of ['n1', 'n2']) sim.hide(id);
-    bugs.set('n3', 'refused');
+    bugs.set('n3', 'stuck opening');
     await sim.run(10 * MINUTE);
     expect(idleSince(from).totalMs).toBeLessThan(3 * 36_000);
   });
+});
 
-  it('H3: does not bring old code back for a brief failure', async () => {
-    const { sim, bugs, versionOf, starts, snapshots } = await start(setup);
-    const earlier = starts.length;
-    versionOf.set('n4', 3);
-    bugs.set('n4', 'throws');
-    sim.add('n4');
-    await sim.run(3000);
-    expect(snapshots.get('n1').status).toBe('connecting');
-
-    bugs.clear();
+describe.each(RESOURCES)('%s that older code runs beside a newer tab', (setup) => {
+  it('H3a: the newer tab is not ready, and says why', async () => {
+    const { sim, snapshots, keepHanging } = await start(setup);
+    await keepHanging('n3');
+    expect(snapshots.get('n3')).toMatchObject({
+      status: 'connecting',
+      error: { code: 'not-leader' },
+    });
     await sim.run(MINUTE);
-    expect(new Set(starts.slice(earlier))).toEqual(new Set(['n4']));
+    expect(snapshots.get('n3')).toMatchObject({ status: 'ready', isLeader: true });
+  });
+
+  it('H3a: each call after a dialog brings the work back, and runs on its own code', async () => {
+    const { sim, pause, call } = await start(setup);
+    for (let dialog = 0; dialog < 6; dialog += 1) {
+      pause('n3', 8000);
+      await sim.run(8000);
+      expect(await call('n3')).toBe(2);
+      await sim.run(3000);
+    }
+  });
+
+  it('H3a: a call times out while its own code is stuck, and leaves the work where it is', async () => {
+    const { sim, bugs, call, idleSince, version } = await start(setup);
+    bugs.set('n3', 'stuck opening');
+    await sim.runUntil(() => version() === 1);
+    const from = sim.now;
+    expect([await call('n3'), await call('n1')]).toEqual(['timeout', 1]);
+    expect(idleSince(from).totalMs).toBe(0);
   });
 });
 
 describe.each(['a job among tabs', 'a job among devices'] as const)('%s', (setup) => {
-  it('J9d: gives way if only a service of the newest code keeps failing', async () => {
-    const { sim, version, starts, idleSince, from } = await start(setup);
-    for (const id of ['n1', 'n2']) service(sim.node(id), 'mail', () => ({}));
-    service(sim.node('n3'), 'mail', () => Promise.reject(new Error('A bug')));
-    await sim.run(30_000);
-    expect(version()).toBe(1);
-    await sim.run(10 * MINUTE);
-    expect(starts.filter((id) => id === 'n3')).toHaveLength(3);
-    expect(idleSince(from).totalMs).toBeLessThan(3000);
-  });
-
   it('J9d: gives way if the newest work is stuck in an earlier term', async () => {
     const { sim, version, worker } = await start(setup);
     const { leadership } = sim.node('n3');

@@ -99,14 +99,6 @@ describe.each(MODES)("a job's version (%s)", (mode) => {
     },
   );
 
-  it('J9d: a failing job reaches older code only once it has failed on each newer member', async () => {
-    const { sim, broken, starts, lead } = await start(mode);
-    for (const id of IDS) lead(id, id >= 'n4' ? 2 : 1);
-    broken.add('n4').add('n5');
-    await sim.run(MINUTE);
-    expect([...new Set(starts.slice(1))]).toEqual(['n4', 'n5', expect.stringMatching(/n[123]/)]);
-  });
-
   it('J9: the old code runs again once the newer call is canceled, or is rolled back', async () => {
     const { sim, starts, lead } = await start(mode);
     lead('n1', 1);

@@ -58,7 +58,6 @@ class Schedule implements Workplace {
   isSignalingDown = false;
   readonly #ids: string[];
   readonly #profile: (typeof PROFILES)[number];
-  readonly #isMixed: boolean;
   readonly #nextVersion: () => number;
   #lastFaultEndsAt = 0;
 
@@ -66,7 +65,6 @@ class Schedule implements Workplace {
     // These have dice of their own, so that a seed has the same faults with and without versions.
     const versions = new Dice(seed + 1);
     this.#nextVersion = () => versions.below(versionCount);
-    this.#isMixed = versionCount > 1;
     this.mode = mode;
     this.dice = new Dice(seed);
     this.#profile = PROFILES[seed % PROFILES.length] as (typeof PROFILES)[number];
@@ -105,8 +103,10 @@ class Schedule implements Workplace {
     if (name === 'exits' && wanting.length > 1)
       this.broken.add((wanting.find((worker) => worker.isRunning) ?? dice.pick(wanting)).node.id);
     await sim.run(RECOVERY_MS);
-    if (this.broken.size > 0 && this.#isMixed) {
-      await this.#checkRetrials();
+    const newest = Math.max(...wanting.map(({ version }) => version));
+    const isAble = ({ node, version }: Worker) => version === newest && !this.broken.has(node.id);
+    if (this.broken.size > 0 && !wanting.some(isAble)) {
+      await this.#checkBrokenDeploy();
       return;
     }
     for (let sample = 0; sample < 10; sample += 1) {
@@ -174,15 +174,11 @@ class Schedule implements Workplace {
     }
   }
 
-  /** Newer code that is broken gets a few more turns, none of which stops the job for long. */
-  async #checkRetrials(): Promise<void> {
-    const { sim, workers } = this;
-    let idleMs = 0;
-    for (let elapsed = 0; elapsed < 5 * RECOVERY_MS; elapsed += 1000) {
-      await sim.run(1000);
-      if (workers.every(({ polledAt }) => polledAt < sim.now - 2 * POLL_MS)) idleMs += 1000;
-    }
-    if (idleMs > 2 * RETRIAL_MS) this.#report(`a healthy member was left idle for ${idleMs} ms`);
+  /** Older code does not stand in for newer code that throws (J9). */
+  async #checkBrokenDeploy(): Promise<void> {
+    const from = this.sim.now;
+    await this.sim.run(2 * RECOVERY_MS);
+    if (this.workers.some(({ polledAt }) => polledAt > from)) this.#report('older code has run');
   }
 
   #report(problem: string): void {
@@ -310,8 +306,6 @@ function partition(schedule: Schedule): void {
 }
 
 const MAX_CLEANUP_MS = 4000;
-/** A turn, with the cleanup before it and the last backoff. Two fit into five minutes. */
-const RETRIAL_MS = 10_000 + MAX_CLEANUP_MS + 6000;
 const FAULTS_MS = 60_000;
 const RECOVERY_MS = 60_000;
 /** The work's `drainMs`, the store's last write, the goodbye and the restart. */

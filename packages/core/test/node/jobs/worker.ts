@@ -16,6 +16,7 @@ export interface Workplace {
 /** One run of a member, with a job that polls and takes a while to clean up. */
 export class Worker {
   readonly node: SimNode;
+  readonly version: number;
   /** When the job last completed a poll. */
   polledAt = -Infinity;
   /** The number of runs that have started and not finished. */
@@ -24,7 +25,6 @@ export class Worker {
   rejection: string | null = null;
   readonly #place: Workplace;
   readonly #cleanupMs: number;
-  readonly #version: number;
   #call: AbortController | null = null;
   #isCrashed = false;
   #isLeaving = false;
@@ -33,7 +33,7 @@ export class Worker {
     this.node = node;
     this.#place = place;
     this.#cleanupMs = cleanupMs;
-    this.#version = version;
+    this.version = version;
   }
 
   lead(): void {
@@ -42,7 +42,7 @@ export class Worker {
     const { signal } = this.#call;
     const fences = [{ open: (token: Term['token']) => this.#openFence(token) }];
     this.node.leadership
-      .lead((term) => this.#work(term), { signal, fences, version: this.#version })
+      .lead((term) => this.#work(term), { signal, fences, version: this.version })
       .catch((error) => {
         if (!signal.aborted) this.rejection = String(error);
       });

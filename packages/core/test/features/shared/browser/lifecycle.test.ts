@@ -263,29 +263,27 @@ describe.each(['origin', 'insecureOrigin'] as const)('on the %s', (origin) => {
   });
 });
 
-it('H3: an older tab takes over from a newer one that hangs, and keeps leading if that recurs', async () => {
+it('H3, H3a: an older tab takes over while a newer one hangs, and never runs its calls', async () => {
   const a = await subscribe('a', { version: 1 });
   const b = await subscribe('b', { version: 2 });
   await shows(b, { isLeader: true });
   await add(a, 3);
 
-  for (const leader of ['b', 'a']) {
+  for (let dialog = 0; dialog < 2; dialog += 1) {
     const unblock = await hang(b);
     await shows(a, { status: 'ready', isLeader: true, value: 3 });
     await unblock();
-    expect(await who(b)).toBe(leader);
+    expect(await who(b)).toBe('b');
   }
-
-  await b.close();
-  expect(await who(await open('c', { version: 2 }))).toBe('c');
 });
 
-it('H3: an older tab takes over from a newer one whose factory keeps throwing', async () => {
+it('H3: an older tab shows the error of a newer one whose factory throws, until that closes', async () => {
   const a = await subscribe('a', { version: 1 });
   const b = await subscribe('b', { version: 2, isBroken: true });
   await shows(b, { status: 'error', isLeader: true });
-  expect(await who(a)).toBe('a');
-  await shows(b, { status: 'ready', isLeader: false });
+  await shows(a, { status: 'error', isOutdated: true });
+  await b.close();
+  await shows(a, { status: 'ready', isLeader: true });
 });
 
 it('L15: a tab that opens beside a hung leader without a value does not wait for one', async () => {
