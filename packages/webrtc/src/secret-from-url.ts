@@ -12,7 +12,7 @@ let isWatching = false;
 /**
  * Reads the secret from a link that ends in `#room=SECRET`. If there is none, it creates one and
  * replaces the URL's fragment, so that the page's link is the invitation. Calling it again on the
- * same path returns the same secret.
+ * same path returns the same secret. The first call also finds a link that a router has dropped.
  *
  * It is for a page with one room: the page reloads when its address changes to another invitation,
  * and gets its link back after an anchor or a change of the query. In an app with a router, use the
@@ -39,9 +39,11 @@ export function secretFromUrl(): string {
     );
   }
 
+  // Only the first call looks back, so that an app can still drop a bad link and start afresh.
+  const invitation = isWatching ? undefined : loadedSecret();
   // Listen before the check, or pasting the full link over a truncated one would do nothing.
   if (!isWatching) watchAddress();
-  const secret = currentSecret() ?? createSecret();
+  const secret = currentSecret() ?? invitation ?? createSecret();
   checkSecret(secret, 'secretFromUrl()');
 
   pageSecret ??= secret;
@@ -93,8 +95,15 @@ function currentSecret(): string | undefined {
   return linkedSecret() ?? (roomPaths.has(location.pathname) ? pageSecret : undefined);
 }
 
-function linkedSecret(): string | undefined {
-  return new URLSearchParams(location.hash.slice(1)).get('room') || undefined;
+function linkedSecret({ hash }: { hash: string } = location): string | undefined {
+  return new URLSearchParams(hash.slice(1)).get('room') || undefined;
+}
+
+/** The secret with which the page was loaded, even if a router has redirected since. */
+function loadedSecret(): string | undefined {
+  // jsdom lacks this method.
+  const [entry] = performance.getEntriesByType?.('navigation') ?? [];
+  return entry && linkedSecret(new URL(entry.name, location.href));
 }
 
 function isHashRoute(): boolean {

@@ -37,6 +37,7 @@ function visit(url: string) {
   };
   vi.stubGlobal('location', new Proxy({}, handler));
   vi.stubGlobal('history', window.history);
+  vi.stubGlobal('performance', { getEntriesByType: () => [{ name: url }] });
   vi.stubGlobal('sessionStorage', window.sessionStorage);
   vi.stubGlobal('addEventListener', window.addEventListener.bind(window));
 }
@@ -47,6 +48,30 @@ test('R40: reads an invitation, and keeps the parameters beside it', () => {
   visit(`https://app.example/#view=2&room=${SECRET}&card=7`);
   expect(secretFromUrl()).toBe(SECRET);
   expect(location.hash).toBe(`#view=2&room=${SECRET}&card=7`);
+});
+
+test('R40f: finds an invitation that a redirect has dropped, and shows it again', async () => {
+  visit(`https://app.example/#room=${SECRET}`);
+  history.replaceState(null, '', '/en/');
+  expect(secretFromUrl()).toBe(SECRET);
+  await navigate(location.href);
+  expect(location.href).toBe(`https://app.example/en/#room=${SECRET}`);
+  expect(location.reload).not.toHaveBeenCalled();
+});
+
+test('R40f: creates a room once the app has dropped a link that was refused', () => {
+  visit('https://app.example/#room=abc');
+  expect(secretFromUrl).toThrow(RangeError);
+  history.replaceState(null, '', '/');
+  expect(secretFromUrl()).toHaveLength(SECRET.length);
+});
+
+test("R40f: does not bring a host's new link to the page that it redirects to", async () => {
+  visit('https://app.example/');
+  secretFromUrl();
+  await navigate('/login');
+  expect(location.href).toBe('https://app.example/login');
+  expect(location.reload).not.toHaveBeenCalled();
 });
 
 test.each([

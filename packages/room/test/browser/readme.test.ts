@@ -188,6 +188,14 @@ test("the README's room is private to its link, and keeps its seat through a clo
   await host.evaluate("location.hash = 'faq'");
   await expect.poll(() => host.evaluate('location.href'), EVENTUALLY).toBe(invitation);
   expect(await rendered(host)).toEqual(seats);
+  // R40f: the app's router redirects a guest before the page has read its link.
+  const redirected = await browser.openDevice();
+  await redirected.goto('about:blank');
+  await browser.load(redirected, invitation);
+  await redirected.evaluate("history.replaceState(null, '', location.pathname + '?language=en')");
+  await expectTaken(redirected);
+  await redirected.close();
+
   const guest = await browser.openDevice();
   await browser.load(guest, invitation.slice(0, -5));
   await guest.addScriptTag({ content, type: 'module' });
