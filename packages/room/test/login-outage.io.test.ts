@@ -1,5 +1,6 @@
 // Which page runs the job while tokens cannot be renewed, in virtual time.
 import { combine } from '@doyen/core';
+import { memoryStore } from '@doyen/core/store';
 import { broadcastChannel } from '@doyen/core/transport';
 import { describe, expect, test, vi } from 'vitest';
 import { startVirtualSite } from './server/virtual-site.ts';
@@ -14,8 +15,8 @@ async function openRoom(seed: number, count: number, options = {}) {
   const site = startVirtualSite(seed, 5);
   const pages = [];
 
-  async function open({ hasJob = true } = {}) {
-    const page = { login: 'working' as Login, isRunning: false, starts: 0 };
+  async function open({ hasJob = true, login = 'working' as Login, device = {} } = {}) {
+    const page = { login, isRunning: false, starts: 0 };
     async function token() {
       const { login } = page;
       if (login === 'failing') throw new Error('Failed to fetch');
@@ -24,7 +25,7 @@ async function openRoom(seed: number, count: number, options = {}) {
       return login === 'throwing on the server' ? 'throw' : `${Date.now() + 1000}`;
     }
 
-    const room = await site.visit(`page ${pages.length}`, token, options);
+    const room = await site.visit(`page ${pages.length}`, token, { ...options, ...device });
     if (hasJob) {
       void room.node.leadership.lead(({ signal }) => {
         page.isRunning = true;
@@ -98,6 +99,36 @@ describe.each([1, 2])('seed %i', (seed) => {
       const before = starts();
       await vi.advanceTimersByTimeAsync(5000);
       expect([running().filter(Boolean).length, starts()]).toEqual([1, before]);
+    },
+  );
+
+  describe.each(['failing', 'hanging'] as const)(
+    'a page that loads while its login is %s',
+    (login) => {
+      /** Opens a page on a device that has been in the room before. */
+      async function revisit(open) {
+        const device = { id: 'laptop', persist: true, store: memoryStore() };
+        const earlier = await open({ device, hasJob: false });
+        await Promise.all([earlier.room.actions.add(1), vi.advanceTimersByTimeAsync(1000)]);
+        await leave(earlier);
+        return open({ device, login });
+      }
+
+      test('D53c: runs no second job', async () => {
+        const { open, running, starts } = await openRoom(seed, 1);
+        const page = await revisit(open);
+        await vi.advanceTimersByTimeAsync(OUTAGE_MS);
+        expect(starts()).toEqual([1, 0, 0]);
+        await setLogin([page], 'working');
+        expect(running()).toEqual([true, false, false]);
+      });
+
+      test('D53c: runs the job if nobody else does', async () => {
+        const { open } = await openRoom(seed, 0);
+        const page = await revisit(open);
+        await vi.advanceTimersByTimeAsync(OUTAGE_MS);
+        expect(page).toMatchObject({ isRunning: true, starts: 1 });
+      });
     },
   );
 

@@ -7,14 +7,15 @@ import { encodeInquiry, type Inquiry, RUN, STAND_BY } from './room-protocol.ts';
 /** `none` if the page has not called `lead()`, or may not lead. */
 export type JobState = 'none' | 'waiting' | 'running';
 
-interface StandbyOptions extends Pick<Inquiry, 'pass' | 'instance'> {
+interface StandbyOptions extends Pick<Inquiry, 'instance'> {
   readonly handler: Pick<TransportHandler, 'lifecycle'>;
+  pass(): string | undefined;
   connect(): Socket;
   jobState(): JobState;
 }
 
 /**
- * One period in which a page that has been in the room cannot get back in, as in a login outage.
+ * One period in which a device that has been in the room cannot get back in, as in a login outage.
  * Every such page elects itself, so it keeps asking the server whether it may run its job (D53).
  *
  * It asks over sockets of its own, because the dialer's may be waiting for `token()` or
@@ -55,9 +56,9 @@ export class Standby {
   }
 
   #ask(): void {
-    const { pass, instance, connect, jobState } = this.#options;
-    const state = jobState();
-    const isConnecting = state !== 'none' && attempt(() => (this.#socket = connect()));
+    const { instance, connect, jobState } = this.#options;
+    const [pass, state] = [this.#options.pass(), jobState()];
+    const isConnecting = pass && state !== 'none' && attempt(() => (this.#socket = connect()));
     const socket = this.#socket;
     if (!isConnecting || !socket) {
       this.#stopAsking();

@@ -8,7 +8,10 @@ import { RoomSupervisor } from '../../src/server/room-supervisor.ts';
 import type { AnyOptions } from '../../src/server/types.ts';
 import { roomAt } from '../../src/transport/room-protocol.ts';
 
-const DEFINITION = { initial: {}, actions: {} };
+const DEFINITION = {
+  initial: [] as number[],
+  actions: { add: (list, item) => void list.push(item) },
+};
 
 /**
  * A token is the time at which its permission expires, or `throw` to make the server's check throw.
