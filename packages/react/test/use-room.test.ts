@@ -161,9 +161,11 @@ test('reports an ignored failure as error until the next call', async () => {
 
 test('reports a call that a merge rejects, until it is restored, and a truncated merge', async () => {
   const { latest } = await mount();
-  const rollBack = (calls: object[], isTruncated = false) =>
+  const rollBack = (calls: object[], isTruncated = false, changed: object[] = []) =>
     act(() =>
-      latest().room.dispatchEvent(Object.assign(new Event('rollback'), { calls, isTruncated })),
+      latest().room.dispatchEvent(
+        Object.assign(new Event('rollback'), { calls, changed, isTruncated }),
+      ),
     );
   expect(latest().error).toBeUndefined();
   const call = { name: 'add', input: 1, error: new Error('Taken') };
@@ -174,6 +176,8 @@ test('reports a call that a merge rejects, until it is restored, and a truncated
   expect(latest().error).toBeUndefined();
   rollBack([], true);
   expect(latest().error?.message).toContain('lost');
+  rollBack([], false, [{ name: 'add', input: 1, was: 1, result: 2 }]);
+  expect(latest().error?.message).toContain('another result');
 });
 
 test('components share a room, which leaves after the last one unmounts', async () => {

@@ -43,6 +43,8 @@ class IndexedDbJournal implements Journal {
   readonly #key: string;
   readonly #options: Required<IndexedDbJournalOptions>;
   #database: Promise<IDBDatabase> | undefined;
+  /** The result of `#database`. A closing page may not get to run a microtask before it ends. */
+  #opened: IDBDatabase | undefined;
   #cursor = 0;
   #isEvicted = false;
 
@@ -85,6 +87,7 @@ class IndexedDbJournal implements Journal {
   }
 
   close(): void {
+    this.#opened?.close();
     // A failure to open was already reported by the operation that caused it.
     this.#database?.then((database) => database.close()).catch(() => undefined);
   }
@@ -128,7 +131,8 @@ class IndexedDbJournal implements Journal {
     this.#database ??= this.#open((created) =>
       created.createObjectStore(ENTRIES, { autoIncrement: true }),
     );
-    const database = await this.#database;
+    const database = this.#opened ?? (await this.#database);
+    this.#opened = database;
     if (this.#isEvicted) throw new EvictionError();
 
     const { durability } = this.#options;

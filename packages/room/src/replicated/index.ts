@@ -15,6 +15,7 @@ export type {
   ActionOptions,
   Actions,
   BoundActions,
+  ChangedCall,
   Draft,
   Immutable,
   ReplicatedEventMap,

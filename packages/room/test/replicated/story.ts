@@ -34,7 +34,9 @@ export const leaderOf = (sim: Simulation, id: string) =>
 export function watchRollbacks(sim: Simulation, ids = sim.running) {
   const rollbacks: Record<string, Omit<RollbackEvent<string[]>, keyof Event>[]> = {};
   for (const id of ids) {
-    listOn(sim, id).addEventListener('rollback', ({ previous, calls, isTruncated }) => {
+    listOn(sim, id).addEventListener('rollback', ({ previous, calls, changed, isTruncated }) => {
+      // `add` returns its position, which every replay changes (R23d).
+      if (changed.length > 0 && calls.length === 0 && !isTruncated) return;
       rollbacks[id] = [...(rollbacks[id] ?? []), { previous, calls, isTruncated }];
     });
   }

@@ -15,6 +15,8 @@ const initial = {
   ticks: 0,
   notes: [] as string[],
   savedAt: 0,
+  shownAt: 0,
+  holds: [] as { until: number }[],
 };
 type Meeting = typeof initial;
 type Timer = { name: string; ms: number; input?: number };
@@ -33,12 +35,22 @@ const actions = {
   /** Changes nothing but the timers. */
   poll: (_: Meeting, count: number, call: ActionContext) => call.after(1000, 'poll', count + 1),
   ignore: () => undefined,
+  showTime(draft: Meeting, _: undefined, call: ActionContext) {
+    draft.shownAt = call.now;
+    call.after(TURN_MS, 'showTime');
+  },
+  hold: (draft: Meeting, ms: number, call: ActionContext) =>
+    void draft.holds.push({ until: call.firstRunAt + ms }),
+  sweep(draft: Meeting, _: undefined, call: ActionContext) {
+    draft.holds = draft.holds.filter(({ until }) => until > call.now);
+    call.after(TURN_MS, 'sweep');
+  },
   fail(draft: Meeting) {
     draft.ticks++;
     throw new Error('Failed');
   },
   raise: ({ hands }: Meeting, _: undefined, { from, isReplay }: ActionContext) =>
-    hands.push(isReplay ? `${from.id}, replayed` : from.id),
+    void hands.push(isReplay ? `${from.id}, replayed` : from.id),
   vote(draft: Meeting, _: undefined, call: ActionContext) {
     if (draft.result !== null) throw new Error('Closed');
     draft.votes.push(call.from.id);
@@ -59,48 +71,84 @@ async function meeting(nodes: number, { seed = 1, definition = { initial, action
   const page = (id: string) =>
     replicated(sim.node(id), 'meeting', definition.initial, { actions: definition.actions });
   const undone: string[] = [];
+  /** The devices that have been told that something unlisted was lost. */
+  const warned: string[] = [];
   for (const at of range(nodes)) {
     const { id } = sim.add(`n${at + 1}`);
-    page(id).addEventListener('rollback', ({ calls }) => undone.push(...calls.map((c) => c.name)));
+    page(id).addEventListener('rollback', ({ calls, isTruncated }) => {
+      undone.push(...calls.map((c) => c.name));
+      if (isTruncated) warned.push(id);
+    });
     await drive(sim, page(id).ready());
     await sim.run(1000);
   }
 
   /** The device wakes up without a network, which returns 9 s after its user has clicked. */
-  async function sleepAndClick(id: string, sleepMs: number): Promise<void> {
+  async function sleepAndClick(id: string, sleepMs: number, clicks = 1): Promise<void> {
     sim.pause(id);
     sim.net.partition([[id]]);
     await sim.run(sleepMs);
     sim.resume(id);
-    const click = page(id).actions.raise();
+    const click = Promise.all(range(clicks).map(() => page(id).actions.raise()));
     await sim.run(9000);
     await drive(sim, click);
     await heal(sim);
   }
 
   const set = (timer: Timer, id = 'n1') => drive(sim, page(id).actions.set(timer));
-  return { sim, page, undone, set, sleepAndClick };
+  return { sim, page, undone, warned, set, sleepAndClick };
 }
 
-describe.each([3, 5])('among %i devices', (nodes) => {
+describe.each([2, 3, 5])('among %i devices', (nodes) => {
+  const guest = `n${Math.min(nodes, 3)}`;
+
   test.each([
-    { who: 'a guest', sleeper: 'n3', input: 1 },
-    { who: 'a guest', sleeper: 'n3', input: undefined },
+    { who: 'a guest', sleeper: guest, input: 1 },
+    { who: 'a guest', sleeper: guest, input: undefined },
     { who: 'the host', sleeper: 'n1', input: 1 },
     { who: 'the host', sleeper: 'n1', input: undefined },
-  ])('R12a: the click of $who who slept rewinds no turn (input: $input)', async (story) => {
+  ])('R12a, R12b: the click of $who who slept rewinds no turn (input: $input)', async (story) => {
     const { sim, page, undone, set, sleepAndClick } = await meeting(nodes);
     await set({ name: 'advance', ms: TURN_MS, ...(story.input && { input: story.input }) });
     await sim.run(2.1 * TURN_MS);
     const turns: number[] = [];
-    page('n2').subscribe(({ turn }) => turns.push(turn));
+    page(story.sleeper === 'n2' ? 'n1' : 'n2').subscribe(({ turn }) => turns.push(turn));
 
     for (const _ of range(2)) await sleepAndClick(story.sleeper, 2 * TURN_MS);
     expect(turns).toEqual(turns.toSorted((a, b) => a - b));
     for (const id of sim.ids) expect(page(id).value.turn).toBe(7);
     expect([page('n2').value.hands.length, undone]).toEqual([2, []]);
   });
+});
 
+describe.each([2, 3])('among %i devices, when a guest wins with several clicks', (nodes) => {
+  const guest = `n${nodes}`;
+
+  test('R23c: those who see the agenda go back are told', async () => {
+    const { sim, page, warned, set, sleepAndClick } = await meeting(nodes);
+    await set({ name: 'advance', ms: TURN_MS });
+    await sim.run(1000);
+    await sleepAndClick(guest, 4.5 * TURN_MS, 6);
+    expect(page('n1').value.turn).toBeLessThan(4);
+    expect(warned.toSorted()).toEqual(sim.ids.filter((id) => id !== guest));
+  });
+
+  if (nodes > 2) return;
+
+  test.each(['close', 'sweep', 'showTime', 'tick', 'poll'])(
+    'R23c: nobody is told about the timer %s, which catches up or is a clock',
+    async (name) => {
+      const { sim, page, warned, set, sleepAndClick } = await meeting(nodes);
+      for (const ms of [40_000, 70_000, 900_000]) await drive(sim, page('n1').actions.hold(ms));
+      await set({ name, ms: 10_000, ...(name === 'poll' && { input: 0 }) });
+      await sim.run(1000);
+      await sleepAndClick(guest, 4.5 * TURN_MS, 6);
+      expect([page('n1').value.hands[0], warned]).toEqual([guest, []]);
+    },
+  );
+});
+
+describe.each([3, 5])('among %i devices', (nodes) => {
   test('R12a: a vote that has closed stays as it was', async () => {
     const { sim, page, undone, set } = await meeting(nodes);
     await set({ name: 'advance', ms: 0 });
@@ -199,6 +247,36 @@ test('R12a: a clock gains nothing in a pair whose phone comes and goes', async (
 
   await heal(sim);
   expect([page('n1').value.notes.length, undone]).toEqual([5, []]);
+});
+
+test('R12b: a pair whose phone comes and goes gains nothing on a third who is away', async () => {
+  const { sim, page, undone, set } = await meeting(3);
+  await set({ name: 'advance', ms: TURN_MS });
+  sim.net.partition([['n3']]);
+  for (const at of range(5)) await drive(sim, page('n3').actions.note(`${at}`));
+  for (const _ of range(12)) {
+    sim.pause('n2');
+    await sim.run(45_000);
+    sim.resume('n2');
+    await sim.run(15_000);
+  }
+
+  await heal(sim);
+  expect([page('n1').value.notes.length, undone]).toEqual([5, []]);
+});
+
+test('R12b: the idle half of a pair does not outweigh two notes', async () => {
+  const { sim, page, undone, set } = await meeting(2);
+  await set({ name: 'tick', ms: 1000 });
+  await sim.run(3000);
+  sim.pause('n2');
+  sim.net.partition([['n2']]);
+  await sim.run(300_000);
+  sim.resume('n2');
+  for (const at of range(2)) await drive(sim, page('n2').actions.note(`${at}`));
+
+  await heal(sim);
+  expect([page('n1').value.notes.length, undone]).toEqual([2, []]);
 });
 
 test.each([4, 6])('R12a: nor in a room of %i whose phone does', async (nodes) => {
@@ -312,13 +390,13 @@ describe("the guide's agenda", async () => {
     page(id === 'n1' ? 'n2' : 'n1').subscribe(({ turn }) => turns.push(turn));
 
     await sleepAndClick(id, 3 * TURN_MS);
-    expect(page(id).value).toMatchObject({ turn: 3, hands: [id] });
+    expect(page(id).value).toMatchObject({ turn: 3, hands: [expect.stringContaining(id)] });
     await sim.run(10 * TURN_MS);
     expect([turns, turns.at(-1)]).toEqual([turns.toSorted(), SPEAKERS.length]);
   });
 
-  test('R13: keeps its deadline when its start is replayed', async () => {
-    const { sim, page } = await meeting(3, { definition });
+  test('R13, R23c: keeps its deadline when its start is replayed', async () => {
+    const { sim, page, warned } = await meeting(3, { definition });
     sim.net.partition([['n3']]);
     await drive(sim, page('n1').actions.raise());
     await drive(sim, page('n3').actions.start(SPEAKERS));
@@ -326,5 +404,6 @@ describe("the guide's agenda", async () => {
 
     await heal(sim);
     expect(page('n1').value).toMatchObject({ turn: 2, hands: ['n1'] });
+    expect(warned).toEqual([]);
   });
 });

@@ -131,6 +131,7 @@ class Registry implements Feature {
       const { loop, replica } = driver;
       if (isHidden) driver.onHidden();
       if (event.type === 'closing' || event.type === 'freezing') driver.flush();
+      if (event.type === 'closing') replica.onClosing();
       if (isLoss || isPromotion) driver.reloadCopies();
       if (event.type !== 'change') loop.schedule();
       else loop.push(() => replica.onLeaderChange(event.leader?.instance ?? null, event.reason));

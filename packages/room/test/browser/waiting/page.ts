@@ -6,7 +6,7 @@ const open = (cluster: string) =>
     signaling: `ws://${location.host}/v1`,
     secret: 'none',
     initial: [] as string[],
-    actions: { add: (list, item: string) => list.push(item) },
+    actions: { add: (list, item: string) => void list.push(item) },
   });
 
 let room: Awaited<ReturnType<typeof open>>;
@@ -24,10 +24,24 @@ const page = {
     room.actions.add(item).catch(() => undefined);
     return room.pending;
   },
-  /** Makes a call in each unload event. The second is made while the first is still being saved. */
+  /** Makes calls in each unload event. The later ones are made while the first is being saved. */
   callOnUnload(): void {
     addEventListener('pagehide', () => page.click('pagehide'));
     document.addEventListener('visibilitychange', () => page.click('visibilitychange'));
+    document.addEventListener('visibilitychange', () => {
+      for (const item of 'abcdef') page.click(item);
+    });
+  },
+  /** Makes a call while the page closes, and then renders for longer than Chromium waits. */
+  renderOnUnload(type: string, renderer: 'listener' | 'subscriber'): void {
+    const render = () => {
+      for (const end = performance.now() + 2000; performance.now() < end;);
+    };
+    (type === 'pagehide' ? window : document).addEventListener(type, () => {
+      if (renderer === 'subscriber') room.addEventListener('change', render);
+      page.click('last');
+      if (renderer === 'listener') render();
+    });
   },
   value: () => room.value,
 };

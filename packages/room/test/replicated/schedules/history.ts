@@ -136,6 +136,7 @@ export class Observer {
   readonly #notices = new Set<string>();
   /** The entries that this page has seen before a merge replaced them. */
   readonly #replaced = new Set<string>();
+  readonly #undone = new Set<string>();
   /** The writes that resolved while this page was connected to a server. */
   readonly #confirmed: Receipt[] = [];
   #isTruncated = false;
@@ -211,7 +212,7 @@ export class Observer {
    */
   onRollback(
     log: Log | null,
-    { calls, isTruncated }: RollbackEvent<unknown>,
+    { calls, changed, isTruncated }: RollbackEvent<unknown>,
     hasPartialLog: boolean,
   ): void {
     const history = this.#history;
@@ -219,10 +220,17 @@ export class Observer {
     const isFirstRun = calls.every(({ input }) => history.unpreviewed.has(idOfInput(`${input}`)));
     history.check(!this.isStrict || isFirstRun, 'rolled-back', this.name);
     const mayTruncate = history.mayTruncate || hasPartialLog;
-    history.check(!isTruncated || mayTruncate, 'spurious-truncation', this.name);
-    history.check(isTruncated || calls.length > 0, 'empty-notice', this.name);
-    if (isTruncated) history.counts.truncated += 1;
-    this.#isTruncated ||= isTruncated;
+    const isExplained = !isTruncated || this.#takeUndoneTimers(log) || mayTruncate;
+    history.check(isExplained, 'spurious-truncation', this.name);
+    history.check(isTruncated || calls.length + changed.length > 0, 'empty-notice', this.name);
+    // An undone timer excuses no lost call.
+    if (isTruncated && mayTruncate) history.counts.truncated += 1;
+    this.#isTruncated ||= isTruncated && mayTruncate;
+    for (const { input, was, result } of changed) {
+      const [id, { index, entry }] = [idOfInput(input as string), result as Receipt];
+      const isTrue = entry !== (was as Receipt).entry && (!log || log[index] === entry);
+      history.check(isTrue && id.startsWith(`${this.name}.`), 'wrong-fate', `${id} changed`);
+    }
     const ids = log && idsOf(log);
     const pages = history.pagesOf(this.device);
     for (const { input, fate, error } of calls) {
@@ -243,6 +251,14 @@ export class Observer {
       this.#told.set(id, hasSucceeded);
       this.#notices.add(`${id} ${hasSucceeded}`);
     }
+  }
+
+  /** R23c: whether this page has shown a timer's entry that `log` lacks, and has not been told. */
+  #takeUndoneTimers(log: Log | null): boolean {
+    const shown = [...this.#replaced, ...this.log].filter(isTimer);
+    const undone = shown.filter((entry) => !log?.includes(entry) && !this.#undone.has(entry));
+    for (const entry of undone) this.#undone.add(entry);
+    return undone.length > 0;
   }
 
   /** A preview shows `expected`, and hides the gap between a merge and its replays. */

@@ -6,7 +6,7 @@ import type { LogRetention } from '../log.ts';
 import { isRequest, type Message } from '../messages.ts';
 import type { Header, OpenSnapshot } from '../snapshot.ts';
 import { domainsOf, hasVoter, isQuorum, type VoterSet } from '../voters.ts';
-import { compareStakes, type Fork, rankForks } from './forks.ts';
+import { compareHalves, compareStakes, type Fork, rankForks } from './forks.ts';
 import { type Hearing, HostWatch } from './host-watch.ts';
 import {
   type Choice,
@@ -47,6 +47,8 @@ export abstract class DevicesMode implements Mode {
   #dormant: readonly string[] = [];
   #canCoordinate = true;
   #wasCutOff = false;
+  /** The stake that this page last shared with another device, or else the first that it has had. */
+  #sharedStake: number | undefined;
 
   constructor(env: Environment, directory: ReplicaDirectory, liveness: Liveness) {
     this.env = env;
@@ -59,8 +61,11 @@ export abstract class DevicesMode implements Mode {
   /** The member that this device would follow if it could reach everyone. See `VisitorMode`. */
   protected abstract hostUnder(leader: string | null): string | null;
 
-  poll({ head, leader }: ReplicaView): void {
+  poll({ head, published, leader }: ReplicaView): void {
     const { watch } = this;
+    if (published && (this.#sharedStake === undefined || domainsOf(published.voters).size > 1)) {
+      this.#sharedStake = published.stake;
+    }
     watch.poll(this.hostUnder(leader), head?.voters ?? []);
     // A substitute without a copy would create the state again, or preempt the ballot that it is
     // downloading from.
@@ -85,7 +90,9 @@ export abstract class DevicesMode implements Mode {
   }
 
   compareHistories(a: Header, b: Header): number {
-    return compareStakes(a, b);
+    // A history without stake is unused, and never outweighs a call.
+    const halves = this.#sharedStake ? compareHalves(a, b, this.#sharedStake) : 0;
+    return halves || compareStakes(a, b);
   }
 
   isContender({ header }: Report, head: Header): boolean {
