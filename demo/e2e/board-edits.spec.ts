@@ -241,6 +241,7 @@ test('cards that come back do not join a later selection', async ({ device, home
 test('a title that is being typed survives a reload', async ({ join }) => {
   const ada = await join('Ada');
   await type(ada, 'Sketch', 'Half a thought');
+  await expect(ada.getByText('Editing…')).toBeVisible();
   await ada.reload();
   await expect(card(ada, 'Half a thought')).toHaveCount(1);
 });

@@ -5,6 +5,7 @@ import { Controls } from '../poker/controls.tsx';
 import { Invitation } from '../poker/invitation.tsx';
 import { joinBoard } from './board.ts';
 import { Canvas } from './canvas.tsx';
+import { TypingContext } from './card.tsx';
 import type { Options } from './model.ts';
 import { People } from './people.tsx';
 import { Problems } from './problems.tsx';
@@ -58,17 +59,20 @@ function OpenBoard({
     return room;
   });
   const board = useReporting(joined, undone);
+  const [isTyping, setTyping] = useState(false);
   if (!board?.preview.isSeeded) return <Waiting board={board} isFrame={isFrame} />;
   return (
     <>
       <section className="card sheet" aria-label="Shared board">
         <header>
           <People board={board} />
-          <Status {...board} />
+          <Status {...board} isTyping={isTyping} />
         </header>
         <Problems board={board} undone={undone} />
         <ReactFlowProvider>
-          <Canvas board={board} />
+          <TypingContext value={setTyping}>
+            <Canvas board={board} />
+          </TypingContext>
         </ReactFlowProvider>
       </section>
       <Controls
@@ -125,11 +129,12 @@ const STATUSES = {
   closed: 'Disconnected',
 };
 
-function Status({ status, pending, preview }: Board) {
+function Status({ status, pending, preview, isTyping }: Board & { isTyping: boolean }) {
+  const progress = pending > 0 ? 'Saving…' : 'Saved';
   return (
     <p className="quiet">
       {count(preview.cards, 'card')}, {count(preview.edges, 'arrow')} ·{' '}
-      {pending > 0 ? 'Saving…' : 'Saved'} · <span role="status">{STATUSES[status]}</span>
+      {isTyping ? 'Editing…' : progress} · <span role="status">{STATUSES[status]}</span>
     </p>
   );
 }
