@@ -100,9 +100,13 @@ export class VersionPreference implements Feature {
     if (this.olderCount > 0) this.#placement.giveWay(cause);
   }
 
-  /** This node needs its own code, and is evidently awake. Being stuck is not cured that way. */
-  reclaim(): void {
-    if (this.#placement.givingWay?.cause === 'hang') this.#placement.forgetFailedTurns();
+  reclaim({ isOpen }: { readonly isOpen: boolean }): boolean {
+    const { givingWay, hasRelapsed } = this.#placement;
+    // A tab that makes a call is awake. If older code has opened, a server that did not answer may
+    // be back, but each further attempt of code that is really stuck would stop the work.
+    const mayWork = givingWay?.cause === 'hang' || (givingWay !== null && isOpen && !hasRelapsed);
+    if (mayWork) this.#placement.forgetFailedTurns();
+    return mayWork;
   }
 
   get isGivingWay(): boolean {

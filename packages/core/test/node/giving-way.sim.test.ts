@@ -222,13 +222,22 @@ describe.each(RESOURCES)('%s that older code runs beside a newer tab', (setup) =
     }
   });
 
-  it('H3a: a call times out while its own code is stuck, and leaves the work where it is', async () => {
+  it('H3a: a call brings the work back once a server that did not answer has returned', async () => {
+    const { sim, bugs, call, version } = await start(setup);
+    bugs.set('n3', 'stuck opening');
+    await sim.runUntil(() => version() === 1);
+    bugs.clear();
+    expect(await call('n3')).toBe(2);
+  });
+
+  it('H3a: calls time out while their own code stays stuck, and move the work only once', async () => {
     const { sim, bugs, call, idleSince, version } = await start(setup);
     bugs.set('n3', 'stuck opening');
     await sim.runUntil(() => version() === 1);
     const from = sim.now;
-    expect([await call('n3'), await call('n1')]).toEqual(['timeout', 1]);
-    expect(idleSince(from).totalMs).toBe(0);
+    for (let attempt = 0; attempt < 4; attempt += 1) expect(await call('n3')).toBe('timeout');
+    expect(await call('n1')).toBe(1);
+    expect(idleSince(from).totalMs).toBeLessThan(27_000);
   });
 });
 
