@@ -1,11 +1,18 @@
 // The calls that a closing page leaves queued behind a step that cannot commit without it.
 import { expect, test } from 'vitest';
 import type { SimPlatform } from '../../../core/src/testing/simulator/sim-platform.ts';
-import { replicated } from '../../src/replicated/index.ts';
+import { type ActionContext, replicated } from '../../src/replicated/index.ts';
 import { drive, simulateMode } from './room.ts';
 import { outcomeOf } from './story.ts';
 
-const actions = { add: (list: string[], item: string) => void list.push(item) };
+const initial = { list: [] as string[], savedAt: 0 };
+const actions = {
+  /** As replays, these calls would conflict with each other. */
+  add(draft: typeof initial, item: string, call: ActionContext) {
+    draft.list.push(item);
+    draft.savedAt = call.now;
+  },
+};
 
 test.each([
   ['the host of a pair', 2, true],
@@ -14,7 +21,7 @@ test.each([
   ['a guest of three', 3, false],
 ])('R38h: the others run each last call of %s once', async (_, nodes, isHost) => {
   const sim = simulateMode('devices', { nodes });
-  const page = (id: string) => replicated(sim.node(id), 'list', [] as string[], { actions });
+  const page = (id: string) => replicated(sim.node(id), 'list', initial, { actions });
   const rollbacks: string[] = [];
   for (const id of sim.ids) page(id).addEventListener('rollback', () => rollbacks.push(id));
   await drive(sim, Promise.all(sim.ids.map((id) => page(id).ready())));
@@ -31,9 +38,9 @@ test.each([
   // The simulator's checks expect every departure to go through leave().
   void sim.node(id).leave();
   await sim.run(15_000);
-  for (const other of others) expect(page(other).value).toEqual([...'abc']);
+  for (const other of others) expect(page(other).value.list).toEqual([...'abc']);
 
   const next = page(sim.restart(id).id);
   await sim.run(15_000);
-  expect([next.value, next.pending, rollbacks]).toEqual([[...'abc'], 0, []]);
+  expect([next.value.list, next.pending, rollbacks]).toEqual([[...'abc'], 0, []]);
 });

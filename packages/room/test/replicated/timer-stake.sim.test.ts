@@ -16,6 +16,8 @@ const initial = {
   notes: [] as string[],
   savedAt: 0,
   shownAt: 0,
+  shownDate: '1970',
+  notice: '',
   holds: [] as { until: number }[],
 };
 type Meeting = typeof initial;
@@ -37,7 +39,15 @@ const actions = {
   ignore: () => undefined,
   showTime(draft: Meeting, _: undefined, call: ActionContext) {
     draft.shownAt = call.now;
+    draft.shownDate = new Date(call.now).toISOString();
     call.after(TURN_MS, 'showTime');
+  },
+  notify(draft: Meeting, _: undefined, call: ActionContext) {
+    draft.notice = 'Hello';
+    call.after(5000, 'dismiss');
+  },
+  dismiss(draft: Meeting) {
+    draft.notice = '';
   },
   hold: (draft: Meeting, ms: number, call: ActionContext) =>
     void draft.holds.push({ until: call.firstRunAt + ms }),
@@ -164,6 +174,18 @@ describe.each([3, 5])('among %i devices', (nodes) => {
     expect(page('n3').value).toMatchObject({ result: 1, votes: ['n1'] });
     expect(undone).toEqual(['vote']);
   });
+});
+
+test('R23c: nobody is told about a brief timer that a replay sets again', async () => {
+  const { sim, page, warned } = await meeting(3);
+  sim.net.partition([['n3']]);
+  await drive(sim, page('n3').actions.notify());
+  await sim.run(20_000);
+  await drive(sim, page('n1').actions.raise());
+
+  await heal(sim);
+  await sim.run(10_000);
+  expect([page('n3').value.notice, warned]).toEqual(['', []]);
 });
 
 test('R12a: a timer counts that fires before the room has noticed an absence', async () => {

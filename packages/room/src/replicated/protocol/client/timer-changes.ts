@@ -10,6 +10,8 @@ interface Change {
   readonly index: number;
   readonly before: Json;
   readonly after: Json;
+  /** How long to wait for the same timer on the fork that continues. */
+  readonly graceMs: number;
 }
 
 /**
@@ -37,7 +39,8 @@ export class TimerChanges {
     }
 
     // One timer that is due can catch up on many, as with a deadline or a sweep.
-    if (isReplaying || this.#missed.some(({ name }) => isImminent(next, name))) return false;
+    const mayCatchUp = ({ name, graceMs }: Change) => isDueWithin(next, name, graceMs);
+    if (isReplaying || this.#missed.some(mayCatchUp)) return false;
     return this.#missed
       .splice(0)
       .some(({ before, after }) => !hasChange(next.value, before, after));
@@ -49,12 +52,16 @@ export class TimerChanges {
     for (const { name, dueAt } of previous.timers) {
       if (dueAt > next.time) break;
       // Two forks never count quite the same number of a clock's ticks.
-      if (isImminent(next, name)) continue;
+      if (isDueWithin(next, name, TICK_MS)) continue;
+
+      // A series always has another timer, which would postpone the verdict forever.
+      const isSeries = isDueWithin(next, name, Infinity);
       this.#latest.set(name, {
         name,
         index: next.index,
         before: previous.value,
         after: next.value,
+        graceMs: isSeries ? TICK_MS : REDO_MS,
       });
     }
   }
@@ -72,8 +79,8 @@ export class TimerChanges {
   }
 }
 
-function isImminent({ timers, time }: Snapshot, name: string): boolean {
-  return timers.some((timer) => timer.name === name && timer.dueAt <= time + TICK_MS);
+function isDueWithin({ timers, time }: Snapshot, name: string, ms: number): boolean {
+  return timers.some((timer) => timer.name === name && timer.dueAt <= time + ms);
 }
 
 /** Whether `value` has what changed from `before` to `after`, or has gone further that way. */
@@ -90,13 +97,18 @@ function hasChange(value: unknown, before: unknown, after: unknown): boolean {
     const keys = Object.keys({ ...before, ...after });
     return keys.every((key) => hasChange(value[key], before[key], after[key]));
   }
-  if (typeof before === 'number' && typeof after === 'number' && typeof value === 'number') {
+  if (isOrdered(before) && isOrdered(after) && isOrdered(value)) {
     return after > before ? value >= after : value <= after;
   }
   return equalityDeep(value, after) || equalityDeep(before, after);
 }
 
+/** A number, or text such as a date or a time. */
+const isOrdered = (value: unknown): value is number | string =>
+  typeof value === 'number' || (typeof value === 'string' && /^\d/.test(value));
 const itemsOf = (list: unknown[]): Set<string> => new Set(list.map((item) => JSON.stringify(item)));
 
 /** A timer that sets itself again for no later than this is a clock. */
 const TICK_MS = 2000;
+/** A replayed call sets its timer again. One that soon clears a notice, say, has lost nothing. */
+const REDO_MS = 10_000;

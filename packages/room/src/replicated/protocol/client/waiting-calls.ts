@@ -1,6 +1,6 @@
 import { formatValue } from '../../base.ts';
 import type { Environment } from '../environment.ts';
-import { packCalls, unpackCalls } from '../log.ts';
+import { packCalls } from '../log.ts';
 import type { Chunk, LoggedCall } from '../snapshot.ts';
 import { filterChunks, MAX_BACKLOG_BYTES, truncate } from './backlog.ts';
 
@@ -51,10 +51,6 @@ export class WaitingCalls {
     }
 
     return kept;
-  }
-
-  get calls(): LoggedCall[] {
-    return unpackCalls(this.#chunks).filter(({ id }) => !this.#removed.has(id));
   }
 
   /** Whether calls have been added or removed since `appendTo()`. */
