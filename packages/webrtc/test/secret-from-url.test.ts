@@ -50,7 +50,7 @@ test('R40: reads an invitation, and keeps the parameters beside it', () => {
   expect(location.hash).toBe(`#view=2&room=${SECRET}&card=7`);
 });
 
-test('R40f: finds an invitation that a redirect has dropped, and shows it again', async () => {
+test('R40g: finds an invitation that a redirect has dropped, and shows it again', async () => {
   visit(`https://app.example/#room=${SECRET}`);
   history.replaceState(null, '', '/en/');
   expect(secretFromUrl()).toBe(SECRET);
@@ -59,14 +59,14 @@ test('R40f: finds an invitation that a redirect has dropped, and shows it again'
   expect(location.reload).not.toHaveBeenCalled();
 });
 
-test('R40f: creates a room once the app has dropped a link that was refused', () => {
+test('R40g: creates a room once the app has dropped a link that was refused', () => {
   visit('https://app.example/#room=abc');
   expect(secretFromUrl).toThrow(RangeError);
   history.replaceState(null, '', '/');
   expect(secretFromUrl()).toHaveLength(SECRET.length);
 });
 
-test("R40f: does not bring a host's new link to the page that it redirects to", async () => {
+test("R40g: does not bring a host's new link to the page that it redirects to", async () => {
   visit('https://app.example/');
   secretFromUrl();
   await navigate('/login');

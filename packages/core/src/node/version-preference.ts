@@ -29,7 +29,7 @@ export class VersionPreference implements Feature {
   #termStartedAt = 0;
   /** The length of the stall that ended this node's last term, if one did. */
   #stalledMs = 0;
-  #isHandingOver = false;
+  #wasHandingOver = false;
   /** The member that led before the current leader, unless it merely resigned or was fenced. */
   #predecessorId: string | undefined;
   /** When this node last lost leadership in a silence or a merge. */
@@ -67,12 +67,8 @@ export class VersionPreference implements Feature {
     }
   }
 
-  start(): void {
-    this.#isHandingOver = false;
-  }
-
-  drain(): undefined {
-    this.#isHandingOver = true;
+  onTermEnd({ isHandingOver }: { readonly isHandingOver: boolean }): void {
+    this.#wasHandingOver = isHandingOver;
   }
 
   /**
@@ -85,7 +81,7 @@ export class VersionPreference implements Feature {
     // A page that has just loaded can lead alone before it meets the others.
     const isNewcomer = reason === 'merged' && this.#engine.isFromOtherSide?.(successor.instance);
     // In a quorum, a healthy leader also loses its term if the target of its transfer hangs.
-    if (!isLost || isNewcomer || this.#isHandingOver) return;
+    if (!isLost || isNewcomer || this.#wasHandingOver) return;
 
     // Otherwise a `confirm()` now and then would bring old code back for a minute each time.
     const now = this.#engine.platform.now();

@@ -188,7 +188,7 @@ test("the README's room is private to its link, and keeps its seat through a clo
   await host.evaluate("location.hash = 'faq'");
   await expect.poll(() => host.evaluate('location.href'), EVENTUALLY).toBe(invitation);
   expect(await rendered(host)).toEqual(seats);
-  // R40f: the app's router redirects a guest before the page has read its link.
+  // R40g: the app's router redirects a guest before the page has read its link.
   const redirected = await browser.openDevice();
   await redirected.goto('about:blank');
   await browser.load(redirected, invitation);

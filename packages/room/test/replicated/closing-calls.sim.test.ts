@@ -19,7 +19,7 @@ test.each([
   ['the guest of a pair', 2, false],
   ['the host of three', 3, true],
   ['a guest of three', 3, false],
-])('R38h: the others run each last call of %s once', async (_, nodes, isHost) => {
+])('R38i: the others run each last call of %s once', async (_, nodes, isHost) => {
   const sim = simulateMode('devices', { nodes });
   const page = (id: string) => replicated(sim.node(id), 'list', initial, { actions });
   const rollbacks: string[] = [];

@@ -4,7 +4,7 @@ import type { Message } from './messages.ts';
 import type { Snapshot } from './snapshot.ts';
 
 /**
- * The calls of pages that have closed, kept in case this member coordinates next (R38h). They run
+ * The calls of pages that have closed, kept in case this member coordinates next (R38i). They run
  * as new calls. As replays, they would conflict with each other if their action stamps the time.
  */
 export class LastCalls {

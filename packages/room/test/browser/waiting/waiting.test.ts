@@ -58,7 +58,7 @@ it.each<['guest' | 'host', string, (tab: Page) => Promise<unknown>]>([
   ['guest', 'reloads', (tab) => tab.reload()],
   ['host', 'reloads', (tab) => tab.reload()],
 ])(
-  'R38f, R38h: another device gets the calls that a %s makes while it %s',
+  'R38f, R38i: another device gets the calls that a %s makes while it %s',
   async (role, _, end) => {
     const cluster = crypto.randomUUID();
     const [host, guest] = [await browser.openDevice(), await browser.openDevice()];
