@@ -4,9 +4,10 @@ import * as Y from 'yjs';
 import { runAs } from '../virtual-platform.ts';
 import { numbered, setPhoto, statusesOf, storedCopy, storedText } from './helpers.ts';
 import { SimulatedBrowser } from './simulated-browser.ts';
+import type { Kind } from './simulated-server.ts';
 
-async function startOffline() {
-  const browser = new SimulatedBrowser();
+async function startOffline(kind?: Kind) {
+  const browser = new SimulatedBrowser(kind);
   browser.goOffline();
   const [page] = await browser.addReady(1);
   return { browser, sim: browser.sim, disk: browser.disk, page };
@@ -83,27 +84,30 @@ describe('Y82: offline,', () => {
   });
 });
 
-it('Y71c: an edit that builds on a lost one holds up nothing, and is uploaded if that returns', async () => {
-  const { browser, sim, disk, page } = await startOffline();
-  const tab = new Y.Doc();
-  const updates: Uint8Array[] = [];
-  tab.on('update', (update) => updates.push(update));
-  tab.getText().insert(0, 'lost');
-  tab.getText().insert(4, ' and found');
-  const [tables] = disk.databases.values();
-  const store = (id: string, value: Uint8Array) =>
-    tables.get('edits').set(JSON.stringify(['a', '0', id]), { key: ['a', 0, id], value });
+it.each(['hocuspocus', 'y-websocket'] as const)(
+  'Y71c: an edit that builds on a lost one holds up nothing, and is uploaded if that returns (%s)',
+  async (kind) => {
+    const { browser, sim, disk, page } = await startOffline(kind);
+    const tab = new Y.Doc();
+    const updates: Uint8Array[] = [];
+    tab.on('update', (update) => updates.push(update));
+    tab.getText().insert(0, 'lost');
+    tab.getText().insert(4, ' and found');
+    const [tables] = disk.databases.values();
+    const store = (id: string, value: Uint8Array) =>
+      tables.get('edits').set(JSON.stringify(['a', '0', id]), { key: ['a', 0, id], value });
 
-  store('second', updates[1]);
-  const seen = statusesOf(page, 'a');
-  browser.goOnline();
-  await sim.run(30_000);
-  expect([browser.server.attempts, seen.has('refused')]).toEqual([['a'], false]);
-  expect([page.snapshot.notUploaded, disk.rows('edits')]).toEqual([[], []]);
+    store('second', updates[1]);
+    const seen = statusesOf(page, 'a');
+    browser.goOnline();
+    await sim.run(30_000);
+    expect([browser.server.attempts, seen.has('refused')]).toEqual([['a'], false]);
+    expect([page.snapshot.notUploaded, disk.rows('edits')]).toEqual([[], []]);
 
-  store('first', updates[0]);
-  await sim.runUntil(() => browser.server.text('a') === 'lost and found');
-});
+    store('first', updates[0]);
+    await sim.runUntil(() => browser.server.text('a') === 'lost and found');
+  },
+);
 
 it('Y79: opening a document waits for no removal of another', async () => {
   const { browser, sim, page } = await startOffline();

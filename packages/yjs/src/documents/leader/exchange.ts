@@ -113,7 +113,9 @@ export class Exchange {
 
   /** A server may apply an edit late, but one that keeps lacking it has dropped it. */
   get isDropping(): boolean {
-    return this.#missed.count >= MAX_MISSES && !this.receipt.has(...this.#missed.edits);
+    if (this.#missed.count < MAX_MISSES || this.receipt.has(...this.#missed.edits)) return false;
+    // No server can show an edit that builds on a lost one, which the document lacks too (Y71c).
+    return !this.receipt.has(Y.snapshot(this.#options.doc));
   }
 
   #onAnswer(adapter: Adapter): void {
