@@ -57,7 +57,7 @@ it('B2: neither unload nor beforeunload is listened to', () => {
   const types: string[] = [];
   vi.stubGlobal('addEventListener', (type: string) => types.push(type));
   watched();
-  expect(types).toEqual(['online', 'pagehide', 'pageshow']);
+  expect(new Set(types)).toEqual(new Set(['online', 'pagehide', 'pageshow', 'visibilitychange']));
 });
 
 it('nothing is reported once the signal has aborted', () => {
