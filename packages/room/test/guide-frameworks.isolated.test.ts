@@ -101,8 +101,10 @@ test("the guide's hot reload keeps the room through a broken edit, and runs the 
   }
 
   const room = await load(1);
-  expect(await room.actions.add()).toBe(1);
+  await room.actions.add();
+  expect(room.value.count).toBe(1);
   await expect(load(5, 'misspelled')).rejects.toThrow('misspelled');
   expect(await load(10)).toBe(room);
-  expect(await room.actions.add()).toBe(11);
+  await room.actions.add();
+  expect(room.value.count).toBe(11);
 });
