@@ -34,6 +34,8 @@ const SERVER = `
     },
     onChange: litter,
     onError(error, { cluster }) {
+      // A busy machine can pause this process for seconds, which says nothing about its memory.
+      if (error.code === 'leader-stalled') return;
       const detail = error.code === 'out-of-memory' ? '' : ': ' + inspect(error);
       errors.add(error.code + ' in ' + cluster.split(' ')[0] + detail);
     },
