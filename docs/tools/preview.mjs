@@ -20,15 +20,18 @@ export async function installPreview() {
 
 /**
  * @param {AbortSignal} [signal] Stops the build.
- * @param {{ hasDemo?: boolean }} [options] The demo itself has no use for a static copy of itself.
+ * @param {{ hasDemo?: boolean, output?: NodeJS.WritableStream }} [options] The demo itself has no
+ * use for a static copy of itself. `output` gets the build's progress.
  */
-export async function buildPreview(signal, { hasDemo = false } = {}) {
+export async function buildPreview(signal, { hasDemo = false, output } = {}) {
   const options = ['--build', '--outDir', outDir, ...(hasDemo ? [] : ['--without-demo'])];
-  await promisify(execFile)(process.execPath, ['scripts/docs.mjs', ...options], {
+  const build = promisify(execFile)(process.execPath, ['scripts/docs.mjs', ...options], {
     cwd: root,
     env: { ...process.env, NODE_ENV: 'production', DOCS_BASE: BASE },
     signal,
   });
+  if (output) build.child.stdout?.pipe(output, { end: false });
+  await build;
 }
 
 /** Serves the output of `buildPreview()` on a free loopback port. */
