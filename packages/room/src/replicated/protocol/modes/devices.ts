@@ -47,7 +47,10 @@ export abstract class DevicesMode implements Mode {
   #dormant: readonly string[] = [];
   #canCoordinate = true;
   #wasCutOff = false;
-  /** The stake that this page last shared with another device, or else the first that it has had. */
+  /**
+   * This page's stake when it was last together with another device. If it has always been alone,
+   * this is its first stake.
+   */
   #sharedStake: number | undefined;
 
   constructor(env: Environment, directory: ReplicaDirectory, liveness: Liveness) {
