@@ -2,6 +2,7 @@
 import { inspect } from 'node:util';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { fixedSeeds } from '../../../../test-support/fault-schedules/schedule-count.ts';
 import { type ActionContext, replicated } from '../../src/replicated/index.ts';
 import { drive, MODES, type Mode, room, simulateMode } from './room.ts';
 
@@ -163,7 +164,7 @@ test.each(['__proto__', 'constructor'])('R9a: %s fails in a timer and in a repla
   expectPristine();
 });
 
-test('R9a, R9b: no input to a naive application harms a member', async () => {
+test.each(fixedSeeds(8))('R9a, R9b: no input harms a naive member (seed %i)', async (seed) => {
   const word = fc.oneof(
     fc.constantFrom('__proto__', 'constructor', 'prototype', 'a', 0),
     fc.constantFrom(...INHERITED, 'call', 'assign', 'isArray', 'get', 'then', 'toJSON', 'name', ''),
@@ -190,7 +191,7 @@ test('R9a, R9b: no input to a naive application harms a member', async () => {
     await sim.run(1000);
     expect(new Set(states.map(({ value }) => JSON.stringify(value))).size).toBe(1);
   });
-  await fc.assert(property, { seed: 1, numRuns: 40 });
+  await fc.assert(property, { seed, numRuns: 5 });
 });
 
 /** Makes a call, and ends each leader in turn just before the call reaches it. */
