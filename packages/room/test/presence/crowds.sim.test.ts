@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest';
 import { Crowd } from '../../../../test-support/crowd/crowd.ts';
+import { repeatIf } from '../../../../test-support/repeats.ts';
 import { openPresence } from '../../src/presence/presence.ts';
 import { replicated } from '../../src/replicated/index.ts';
 
-it.each([
+const CROWDS = [
   { name: 'mixed phones', options: {}, capacity: Infinity, actionMs: 1000 },
   {
     name: 'slow phones behind NATs',
@@ -12,9 +13,11 @@ it.each([
     actionMs: 2000,
   },
   { name: 'phones on crowded Wi-Fi', options: {}, capacity: 2500, actionMs: 4000 },
-])(
-  'P3: 30 $name arrive, all move, and can still act',
-  async ({ options, capacity, actionMs }) => {
+];
+
+for (const { name, options, capacity, actionMs } of CROWDS) {
+  const limits = { ...repeatIf(name === 'mixed phones'), timeout: 300_000 };
+  it(`P3: 30 ${name} arrive, all move, and can still act`, limits, async () => {
     const problems: unknown[] = [];
     let isMoving = true;
     const crowd = new Crowd(options, (node) => {
@@ -54,6 +57,5 @@ it.each([
     );
     expect(problems).toEqual([]);
     expect(acting.ms).toBeLessThan(actionMs);
-  },
-  300_000,
-);
+  });
+}

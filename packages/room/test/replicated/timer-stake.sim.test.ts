@@ -1,6 +1,7 @@
 // What a merge does with the timers that have fired while the sides were apart.
 import { transform } from 'esbuild';
 import { describe, expect, test } from 'vitest';
+import { repeatIf } from '../../../../test-support/repeats.ts';
 import { readSnippet } from '../../../../test-support/snippet.mjs';
 import { type ActionContext, replicated } from '../../src/replicated/index.ts';
 import { drive, simulateMode } from './room.ts';
@@ -109,7 +110,11 @@ async function meeting(nodes: number, { seed = 1, definition = { initial, action
   return { sim, page, undone, warned, set, sleepAndClick };
 }
 
-describe.each([2, 3, 5])('among %i devices', (nodes) => {
+for (const nodes of [2, 3, 5]) {
+  describe(`among ${nodes} devices`, repeatIf(nodes === 5), () => playSleepers(nodes));
+}
+
+function playSleepers(nodes: number): void {
   const guest = `n${Math.min(nodes, 3)}`;
 
   test.each([
@@ -129,7 +134,7 @@ describe.each([2, 3, 5])('among %i devices', (nodes) => {
     for (const id of sim.ids) expect(page(id).value.turn).toBe(7);
     expect([page('n2').value.hands.length, undone]).toEqual([2, []]);
   });
-});
+}
 
 describe.each([2, 3])('among %i devices, when a guest wins with several clicks', (nodes) => {
   const guest = `n${nodes}`;

@@ -2,6 +2,7 @@
 // default election. One member hangs, which lets its messages grow old, and another exits meanwhile.
 import { describe, expect, it } from 'vitest';
 import { BATCH } from '../../../../../test-support/fault-schedules/schedule-count.ts';
+import { repeatIf } from '../../../../../test-support/repeats.ts';
 import { eventsOf, isLed, leaderOf } from '../../../../../test-support/simulated-cluster.ts';
 import { type SimulateOptions, type Simulation, simulate } from '../../../src/testing/index.ts';
 
@@ -57,27 +58,33 @@ interface Overlap {
   isWithdrawn: boolean;
 }
 
-describe.each(Object.entries(SETUPS))('among %s', { timeout: 300_000 }, (_, setup) => {
-  it.each(Object.entries(HANDOVERS))(
-    'J3g, Q10d: an interrupted %s starts no job beside a healthy one, and ends with one job',
-    async (_, handOver) => {
-      const stepCount = await countSteps(setup, handOver);
-      expect(stepCount).toBeGreaterThan(1);
+/** In the gate, these setups play only the transfer. */
+const FURTHER_SETUPS = ['tabs in WebKit', 'devices with a store'];
 
-      for (const interruption of interruptions()) {
-        for (let step = 0; step <= stepCount; step += 1) {
-          const replay = `${JSON.stringify(interruption)} after step ${step}`;
-          const cluster = await Cluster.start({ ...setup, replay });
-          handOver(cluster.sim, 'n1');
-          for (let taken = 0; taken < step; taken += 1) await takeStep(cluster.sim);
-
-          await cluster.interrupt(interruption);
-          await cluster.expectOneJob((overlap) => isTolerated(overlap, setup, interruption));
-        }
-      }
-    },
-  );
+describe.each(Object.entries(SETUPS))('among %s', { timeout: 300_000 }, (among, setup) => {
+  for (const [name, handOver] of Object.entries(HANDOVERS)) {
+    const title = `J3g, Q10d: an interrupted ${name} starts no job beside a healthy one, and ends with one job`;
+    const isRepeat = FURTHER_SETUPS.includes(among) && name !== 'transfer';
+    it(title, repeatIf(isRepeat), () => sweep(setup, handOver));
+  }
 });
+
+async function sweep(setup: Setup, handOver: Act): Promise<void> {
+  const stepCount = await countSteps(setup, handOver);
+  expect(stepCount).toBeGreaterThan(1);
+
+  for (const interruption of interruptions()) {
+    for (let step = 0; step <= stepCount; step += 1) {
+      const replay = `${JSON.stringify(interruption)} after step ${step}`;
+      const cluster = await Cluster.start({ ...setup, replay });
+      handOver(cluster.sim, 'n1');
+      for (let taken = 0; taken < step; taken += 1) await takeStep(cluster.sim);
+
+      await cluster.interrupt(interruption);
+      await cluster.expectOneJob((overlap) => isTolerated(overlap, setup, interruption));
+    }
+  }
+}
 
 function* interruptions(): Generator<Interruption> {
   const hangs = IDS.flatMap((id) => [BUSY_MS, HUNG_MS].map((ms) => ({ id, ms })));

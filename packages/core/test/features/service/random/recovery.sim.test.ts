@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { repeatIf } from '../../../../../../test-support/repeats.ts';
 import { leaderOf } from '../../../../../../test-support/simulated-cluster.ts';
 import { quorum } from '../../../../src/engines/mesh/quorum.ts';
 import { service } from '../../../../src/features/service/index.ts';
@@ -38,30 +39,36 @@ function probe(call: () => Promise<unknown>): () => boolean {
   };
 }
 
+const FACTORIES: [string, (sim: Simulation) => Promise<never>, Outage[]][] = [
+  ['throws', refuse, OUTAGES],
+  ['throws after 5 s', (sim) => sim.sleep(5000).then(refuse), OUTAGES],
+  ['hangs', never, endingOn(2)],
+];
+
 describe.each(ENGINES)('a service after an outage (%s)', { timeout: TIMEOUT_MS }, (engine) => {
-  it.each<[string, (sim: Simulation) => Promise<never>, Outage[]]>([
-    ['throws', refuse, OUTAGES],
-    ['throws after 5 s', (sim) => sim.sleep(5000).then(refuse), OUTAGES],
-    ['hangs', never, endingOn(2)],
-  ])('A6, L6: answers within a minute if its factory %s', async (_how, misbehave, outages) => {
-    for (const [index, outage] of outages.entries()) {
-      const sim = start(engine, index + 1);
-      const cause = new Cause();
-      const [db] = IDS.map((id) => {
-        cause.broken.add(id);
-        const open = () => (cause.strikes(id, sim.now) ? misbehave(sim) : { ping: () => 'pong' });
-        return service(sim.node(id), 'db', open);
-      });
-      const cluster = {
-        ids: IDS,
-        now: () => sim.now,
-        run: (ms: number) => sim.run(ms),
-        leader: () => IDS.find((id) => sim.node(id).leadership.isSelf),
-        isServed: probe(async () => db?.ping()),
-      };
-      await expectRecovery(cluster, cause, outage);
-    }
-  });
+  for (const [row, [how, misbehave, outages]] of FACTORIES.entries()) {
+    // In the gate, every factory meets tabs, and one of the two elections among devices.
+    const isRepeat = engine === (row % 2 === 0 ? 'quorum' : 'mesh');
+    it(`A6, L6: answers within a minute if its factory ${how}`, repeatIf(isRepeat), async () => {
+      for (const [index, outage] of outages.entries()) {
+        const sim = start(engine, index + 1);
+        const cause = new Cause();
+        const [db] = IDS.map((id) => {
+          cause.broken.add(id);
+          const open = () => (cause.strikes(id, sim.now) ? misbehave(sim) : { ping: () => 'pong' });
+          return service(sim.node(id), 'db', open);
+        });
+        const cluster = {
+          ids: IDS,
+          now: () => sim.now,
+          run: (ms: number) => sim.run(ms),
+          leader: () => IDS.find((id) => sim.node(id).leadership.isSelf),
+          isServed: probe(async () => db?.ping()),
+        };
+        await expectRecovery(cluster, cause, outage);
+      }
+    });
+  }
 
   it.each(['service', 'job'])(
     'A2a: is not held back by a %s that had the same outage',
