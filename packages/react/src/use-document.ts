@@ -9,7 +9,12 @@ interface Closable {
 /** The part of a user's `sharedDocuments()` that the hook uses. */
 interface Documents<Opened> {
   readonly open: (name: string) => Opened;
-  readonly subscribe: (listener: (snapshot: { readonly status: string }) => void) => () => void;
+  readonly subscribe: (listener: (snapshot: Snapshot) => void) => () => void;
+}
+
+interface Snapshot {
+  readonly status: string;
+  readonly statusOf: (name: string) => string;
 }
 
 /**
@@ -21,7 +26,8 @@ interface Documents<Opened> {
  * @param documents - One user's documents, or `null` or `undefined` while nobody is logged in.
  * @param name - The document's name, or `null` or `undefined` to open none.
  * @returns The result of `documents.open(name)`, once it has this device's copy. It is `null` until
- * then, during server rendering, after `remove(name)`, and from `forget()` until `reopen()`.
+ * then, during server rendering, from `remove(name)` until the document has been downloaded again,
+ * and from `forget()` until `reopen()`.
  * @throws To the nearest error boundary if `open()` throws, as it does for an invalid name.
  * @example
  * const note = useDocument(notesOf(user.id), noteId);
@@ -49,7 +55,7 @@ export function useDocument<Opened extends Closable>(
   return state.outcome;
 }
 
-/** Opens the document now, and again after each login. Returns a function that closes it. */
+/** Opens the document now, and again after a login or a download. Returns what closes it. */
 function keepOpen<Opened extends Closable>(
   documents: Documents<Opened>,
   name: string,
@@ -72,10 +78,11 @@ function keepOpen<Opened extends Closable>(
     });
   }
 
-  const unsubscribe = documents.subscribe(({ status }) => {
+  const unsubscribe = documents.subscribe(({ status, statusOf }) => {
     const wasLoggedIn = isLoggedIn;
     isLoggedIn = status !== 'forgotten';
-    if (!isLoggedIn || wasLoggedIn) return;
+    const isBack = !current && statusOf(name) === 'synced';
+    if (!isLoggedIn || (wasLoggedIn && !isBack)) return;
 
     try {
       open();

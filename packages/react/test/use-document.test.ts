@@ -11,20 +11,22 @@ afterEach(cleanup);
 
 function fakeDocuments(user: string) {
   const opened = new Set<{ id: string; doc: { destroy(): void }; load(): void }>();
-  const listeners = new Set<(snapshot: { status: string }) => void>();
+  const listeners = new Set<(snapshot: object) => void>();
   let status = 'ready';
+  let documentStatus = 'not-downloaded';
+  const statusOf = () => documentStatus;
 
   return {
     ids: () => [...opened].map(({ id }) => id),
     load: () => act(async () => [...opened].map(({ load }) => load())),
     destroyAll: () => act(async () => [...opened].map(({ doc }) => doc.destroy())),
-    setStatus(next: string) {
-      status = next;
-      return act(async () => [...listeners].map((listener) => listener({ status })));
+    setStatus(next: string, ofDocument = documentStatus) {
+      [status, documentStatus] = [next, ofDocument];
+      return act(async () => [...listeners].map((listener) => listener({ status, statusOf })));
     },
     subscribe(listener) {
       listeners.add(listener);
-      listener({ status });
+      listener({ status, statusOf });
       return () => listeners.delete(listener);
     },
     open(name: string) {
@@ -101,6 +103,16 @@ test.each([true, false])(
     expect([result.current, documents.ids()]).toEqual([undefined, []]);
   },
 );
+
+test('Y90: opens a removed document again once it has been downloaded', async () => {
+  const { documents, result } = setUp();
+  await documents.load();
+  await documents.destroyAll();
+  await documents.setStatus('ready', 'synced');
+  await documents.setStatus('ready', 'synced');
+  await documents.load();
+  expect([result.current, documents.ids()]).toEqual(['ada/a', ['ada/a']]);
+});
 
 test('Y90: waits from forget() until reopen()', async () => {
   const { documents, result } = setUp();

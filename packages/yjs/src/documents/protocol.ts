@@ -1,7 +1,8 @@
 // A tab sends its requests in numbered batches, and gets every notice on one topic of its own. A
 // report therefore accounts for each earlier notice, and for each request up to `handled`. Nothing
 // is resent: after a gap, the tab opens its documents again. Readers skip unknown types and fields.
-import type { RowKey } from './store.ts';
+import type { RowKey } from './row-keys.ts';
+import type { DocumentRefusal } from './types.ts';
 
 /** Names one `open()`. It is also the id of that document's cursor. */
 export type Client = number;
@@ -57,10 +58,16 @@ export type DocumentNotice =
   | { readonly type: 'announce' }
   | { readonly type: 'removed' };
 
-export type Notice =
-  | (DocumentNotice & { readonly client: Client })
-  /** It has no `progress` if that is unchanged. */
-  | { readonly type: 'report'; readonly handled: number; readonly progress: Progress | undefined };
+export type Notice = (DocumentNotice & { readonly client: Client }) | Report;
+
+/** It leaves out what is unchanged. */
+export interface Report {
+  readonly type: 'report';
+  readonly handled: number;
+  readonly progress: Progress | undefined;
+  /** The documents that this device has stored. */
+  readonly copies?: readonly string[] | undefined;
+}
 
 export interface Progress {
   readonly notUploaded: readonly string[];
@@ -68,6 +75,8 @@ export interface Progress {
   /** The documents whose edits the leader is writing, or has failed to write. */
   readonly notStored: readonly string[];
   readonly refused: readonly string[];
+  /** In the order of `refused`. A leader of Doyen 0.5 sends neither these nor `copies`. */
+  readonly refusals?: readonly DocumentRefusal[];
   /** The open documents that have synced on a connection that still works. */
   readonly connected: readonly string[];
   readonly storageError: string | undefined;

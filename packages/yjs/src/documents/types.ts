@@ -18,6 +18,19 @@ export type DocumentsFactory = (context: {
   readonly signal: AbortSignal;
 }) => (name: string, doc: Y.Doc) => ServerProvider;
 
+/** The options of `sharedDocuments()`. */
+export interface DocumentsOptions {
+  /**
+   * A whole number. Raise it when a release adds content that older editors do not know, and have
+   * the server refuse lower numbers.
+   *
+   * Tabs with different numbers have separate leaders. A higher one reads and uploads what lower
+   * ones have stored, whereas a lower one gets newer content only if the server lets it connect.
+   * @defaultValue 0
+   */
+  readonly schemaVersion?: number;
+}
+
 /** The provider of Hocuspocus 4, or y-websocket's `WebsocketProvider` with `disableBc: true`. */
 export interface ServerProvider {
   readonly awareness: Awareness | null;
@@ -34,6 +47,23 @@ export interface SharedDocuments {
    * `forget()`, `busy` if this tab has 1,000 documents open, or `unsupported` on a server.
    */
   readonly open: (name: string) => OpenDocument;
+  /**
+   * Reads this device's copy, with its edits, into a `Y.Doc` that is neither synced nor stored. It
+   * needs no network or leader, and resolves with `undefined` if there is no copy.
+   *
+   * @throws TypeError or RangeError for an invalid name; {@link DoyenError} `storage-corrupt` if
+   * the copy is damaged, `storage-failed` if the disk cannot be read, or `left` after `forget()`.
+   */
+  readonly read: (name: string) => Promise<Y.Doc | undefined>;
+  /**
+   * Lists this device's copies by name, each with a stamp that changes whenever its content does,
+   * and sometimes without that. To keep an index, `read()` those whose stamp has changed. It needs
+   * no network or leader.
+   *
+   * @throws {@link DoyenError} `storage-failed` if the disk cannot be read, or `left` after
+   * `forget()`.
+   */
+  readonly listCopies: () => Promise<Map<string, string>>;
   /**
    * Downloads each listed document, and again whenever its version changes. The list replaces the
    * previous one in every tab, and deletes no copy. Resolves once the list is stored, after which
@@ -119,12 +149,31 @@ export interface DocumentsSnapshot {
   readonly storageError: string | undefined;
   /** Sums up the lists for one document. */
   readonly statusOf: (name: string) => DocumentStatus;
+  /** Why a document is in `refused`, or `undefined` if it is not. It is the same in every tab. */
+  readonly refusalOf: (name: string) => DocumentRefusal | undefined;
+}
+
+/** Why a document is refused. */
+export interface DocumentRefusal {
+  /**
+   * - `denied`: the server has rejected the login or the document, or keeps closing it.
+   * - `read-only`: it sends the document, but does not take its edits.
+   * - `too-large`: the document exceeds 32 MiB, or an edit exceeds the server's limit for messages.
+   */
+  readonly kind: 'denied' | 'read-only' | 'too-large';
+  /** The first 200 characters of the server's own text, or an empty string. */
+  readonly reason: string;
+  /** The socket's close code, if that is how the server has refused it. */
+  readonly closeCode: number | undefined;
 }
 
 /**
- * The first of these that applies to a document: it is in `refused`, `notUploaded` or
- * `notDownloaded`; it is `connecting`, because this tab is starting, or has it open and has
- * yet to sync it on this connection; or it is `synced`, which means that nothing is left to do.
+ * The first of these that applies to a document:
+ *
+ * - `refused` or `not-uploaded`: it is in that list.
+ * - `not-downloaded`: it is in that list, or this device has no copy of it.
+ * - `connecting`: this tab is starting, or has it open and has yet to sync it on this connection.
+ * - `synced`: this device has a copy, and nothing is left to do.
  */
 export type DocumentStatus =
   'refused' | 'not-uploaded' | 'not-downloaded' | 'connecting' | 'synced';

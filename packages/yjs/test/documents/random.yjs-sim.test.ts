@@ -38,8 +38,14 @@ class Story {
   #diskLagsUntil = 0;
   #restoreBackup: () => void;
   #count = 0;
+  readonly #hasDeploys: boolean;
+  /** The edits that the server would keep from any release before that number. */
+  #secrets: (Edit & { readonly from: number })[] = [];
+  /** What each release has last read, by its number and the document's name. */
+  readonly #index = new Map<string, { stamp: string; text: string | undefined }>();
 
-  constructor(kind: Kind, seed: number) {
+  constructor(kind: Kind, seed: number, { hasDeploys = false } = {}) {
+    this.#hasDeploys = hasDeploys;
     this.#browser = new SimulatedBrowser(kind, seed);
     this.#dice = new Dice(seed);
     this.#restoreBackup = this.#browser.server.backUp();
@@ -50,7 +56,8 @@ class Story {
     for (let count = 0; count < 3; count++) browser.add();
     await this.#work(1000);
 
-    const faults = Object.entries(this.#faults);
+    const deploys = this.#hasDeploys ? Object.entries(this.#deploys) : [];
+    const faults = [...Object.entries(this.#faults), ...deploys, ...deploys];
     for (let step = 0; step < 16; step++) {
       const [name, inject] = this.#dice.pick(faults);
       this.log.push(`${browser.sim.now} ${name}, led by ${browser.leader?.id}`);
@@ -62,6 +69,41 @@ class Story {
     await this.#run(this.#dice.pick([0, 500, 5000]));
     if (this.#dice.once(2)) await this.#restartOffline();
     await this.#finish();
+  }
+
+  readonly #deploys = {
+    deploy: () => {
+      const browser = this.#browser;
+      browser.release += 1;
+      if (!this.#dice.once(4)) browser.server.minSchemaVersion = browser.release;
+      browser.network.drop();
+      browser.add();
+    },
+    rollBack: () => {
+      const browser = this.#browser;
+      browser.release = Math.max(0, browser.release - 1);
+      this.#admitAll();
+      if (this.#dice.once(2)) browser.add();
+    },
+    index: () => this.#checkStamps(this.#dice.pick(this.#browser.awake)),
+  };
+
+  #admitAll(): void {
+    this.#browser.server.minSchemaVersion = 0;
+    this.#secrets = [];
+  }
+
+  /** Y89: a document whose stamp is the same has the same content. */
+  async #checkStamps(page: Page): Promise<void> {
+    const browser = this.#browser;
+    for (const [name, stamp] of await browser.settle(page.notes.listCopies())) {
+      const text = (await browser.settle(page.notes.read(name)))?.getText().toString();
+      const key = `${page.schemaVersion} ${name}`;
+      const last = this.#index.get(key);
+      const isStill = (await browser.settle(page.notes.listCopies())).get(name) === stamp;
+      if (isStill && last?.stamp === stamp) expect(text, name).toBe(last.text);
+      this.#index.set(key, { stamp, text });
+    }
   }
 
   readonly #faults = {
@@ -173,6 +215,8 @@ class Story {
     list: () => this.#list(),
     logOut: async () => {
       const browser = this.#browser;
+      // Releases learn of each other's edits only through the disk.
+      if (this.#hasDeploys && browser.sim.now < this.#diskLagsUntil) return;
       const forgotten = browser.settle(this.#dice.pick(browser.awake).notes.forget());
       const code = await forgotten.catch((error) => error.code);
       if (code) return expect(code).toBe('save-failed');
@@ -235,7 +279,10 @@ class Story {
     const edit = { name: page.documents.get(document) as string, page, description };
     const at = this.#browser.sim.now;
     document.doc.once('update', (update) => {
-      this.#edits.push({ ...edit, at, content: editsIn(update) });
+      const made = { ...edit, at, content: editsIn(update) };
+      this.#edits.push(made);
+      const from = Math.min(page.schemaVersion, this.#browser.server.minSchemaVersion);
+      if (description.startsWith('insertion')) this.#secrets.push({ ...made, from });
     });
     act();
   }
@@ -290,6 +337,7 @@ class Story {
   }
 
   #heal(): void {
+    this.#admitAll();
     this.#browser.server.verdicts.clear();
     this.#browser.server.maxPayload = Infinity;
     this.#browser.login = 'ann';
@@ -339,6 +387,14 @@ class Story {
     for (const name of this.#names) {
       const texts = [server.text(name), storedCopy(browser, name).getText().toString()];
       for (const text of texts) expect(piecesIn(text).join('')).toBe(text);
+    }
+
+    for (const page of this.#hasDeploys ? browser.awake : []) {
+      await this.#checkStamps(page);
+      for (const [document, name] of page.documents) {
+        const copy = await browser.settle(page.notes.read(name));
+        expect(copy?.getText().toString(), `${page.id} reads ${name}`).toBe(textOf(document));
+      }
     }
 
     const foreign = server.frames.filter(({ login }) => login !== 'ann');
@@ -397,6 +453,13 @@ class Story {
       if (isUntrue) throw new Error(`${describeEdit(edit)} is not listed ${sim.where()}`);
     }
 
+    for (const secret of this.#secrets.filter(({ from }) => page.schemaVersion < from)) {
+      for (const [{ doc }, name] of page.documents) {
+        const isLeaked = name === secret.name && has(doc, secret.content);
+        if (isLeaked) throw new Error(`${page.id} has got ${describeEdit(secret)} ${sim.where()}`);
+      }
+    }
+
     for (const [document, name] of page.documents) {
       if (statusOf(name) !== 'synced' || !this.#names.includes(name)) continue;
       if (isOnServer(name, Y.snapshot(document.doc))) continue;
@@ -421,15 +484,21 @@ const describeEdit = ({ name, page, description, at }: Edit): string =>
 /** In each of these schedules, a full disk rejects an edit on which a stored one builds. */
 const GAP_SEEDS = [751, 1268, 1290];
 
+async function play(...parameters: ConstructorParameters<typeof Story>): Promise<void> {
+  const story = new Story(...parameters);
+  await story.play().catch((error) => {
+    error.message = `${story.log.join('; ')}\n${error.message}`;
+    throw error;
+  });
+}
+
 describe.each(KINDS)('with %s', (kind) => {
   it.each([...seeds(6), ...(kind === 'silent' ? GAP_SEEDS : [])])(
     'Y70, Y71, Y74, Y79, Y85: every edit ends on the server, and no status is untrue (seed %i)',
-    async (seed) => {
-      const story = new Story(kind, seed);
-      await story.play().catch((error) => {
-        error.message = `${story.log.join('; ')}\n${error.message}`;
-        throw error;
-      });
-    },
+    (seed) => play(kind, seed),
+  );
+
+  it.each(seeds(2))('Y88, Y89: so it is through deploys and rollbacks (seed %i)', (seed) =>
+    play(kind, seed, { hasDeploys: true }),
   );
 });

@@ -1,8 +1,10 @@
 import { setMaxListeners } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
+import type { DoyenNode } from '@doyen/core';
 import { type Simulation, simulate } from '@doyen/core/testing';
 import { expect, onTestFinished, vi } from 'vitest';
 import { Dice } from '../../../../test-support/fuzz/dice.ts';
+import { createTabsNode } from '../../../core/src/engines/tabs/join.ts';
 import { testDouble } from '../../../core/src/engines/tabs/test-double.ts';
 import { registry } from '../../../core/src/features/shared/registry.ts';
 import { reportSiteDataCleared } from '../../../core/src/features/shared/site-data.ts';
@@ -29,6 +31,9 @@ import { type Kind, SimulatedServer } from './simulated-server.ts';
 export class Page {
   readonly id: string;
   readonly notes: SharedDocuments;
+  readonly schemaVersion: number;
+  /** The node with which it has last joined an election. */
+  node: DoyenNode | undefined;
   /** The simulator's nodes: one for the page's timers, and one for each time that it has joined. */
   readonly nodes: string[];
   /** Keeps the page from reacting to what the other pages, or the next test's, do. */
@@ -36,12 +41,13 @@ export class Page {
   readonly openedAt = performance.now();
   readonly documents = new Map<OpenDocument, string>();
 
-  constructor(id: string, factory: DocumentsFactory, user: string) {
+  constructor(id: string, factory: DocumentsFactory, user: string, schemaVersion: number) {
     this.id = id;
+    this.schemaVersion = schemaVersion;
     this.nodes = [id];
     // Otherwise this would count as a hot reload of another page's definition.
     registry.clear();
-    const notes = runAs(id, () => sharedDocuments('notes', factory)(user));
+    const notes = runAs(id, () => sharedDocuments('notes', factory, { schemaVersion })(user));
     const [family] = registry.values();
     this.unload = () => runAs(id, () => family.reset());
     onTestFinished(this.unload);
@@ -100,6 +106,8 @@ export class SimulatedBrowser {
   /** The providers that have not been destroyed. */
   readonly providers = new Set<unknown>();
   login = 'ann';
+  /** The `schemaVersion` of the pages that open from now on. */
+  release = 0;
   /** Lets a test break the app's factory. */
   wrapFactory = (factory: DocumentsFactory, _page: string): DocumentsFactory => factory;
   readonly #events = new EventTarget();
@@ -147,7 +155,7 @@ export class SimulatedBrowser {
   add({ user = 'ann', isSubscribed = true } = {}): Page {
     const id = `t${++this.#count}`;
     this.sim.add(id, { candidate: false });
-    const page = new Page(id, this.wrapFactory(this.#factoryOf(id), id), user);
+    const page = new Page(id, this.wrapFactory(this.#factoryOf(id), id), user, this.release);
     this.pages.set(id, page);
     if (isSubscribed) page.notes.subscribe(() => undefined);
     return page;
@@ -201,8 +209,7 @@ export class SimulatedBrowser {
   }
 
   get leader(): Page | undefined {
-    const leads = (node) => this.sim.node(node).leadership.isSelf;
-    return this.awake.find((page) => this.#nodesOf(page).some(leads));
+    return this.awake.find(({ node }) => node?.leadership.isSelf);
   }
 
   get awake(): Page[] {
@@ -222,7 +229,12 @@ export class SimulatedBrowser {
 
     const id = `${tab}.${page.nodes.length}`;
     page.nodes.push(id);
-    const node = this.sim.add(id);
+    // A simulation has one cluster, so the others share the platform of the page's timers.
+    const node =
+      page.schemaVersion > 0
+        ? createTabsNode({ cluster: `v${page.schemaVersion}`, id }, this.sim.node(tab).engine.platform)
+        : this.sim.add(id);
+    page.node = node;
     ownAs(tab, node);
     // After a clearing of site data, a resource leaves through the engine, and then sets a timer to
     // rejoin, which must be this tab's.
@@ -242,9 +254,10 @@ export class SimulatedBrowser {
 
   #factoryOf(tab: string): DocumentsFactory {
     const browser = this;
+    const { release } = this;
     class Socket extends this.network.WebSocket {
       constructor(url: string) {
-        super(`${url}&login=${browser.login}`);
+        super(`${url}&login=${browser.login}&schema=${release}`);
       }
     }
 

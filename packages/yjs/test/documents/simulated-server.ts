@@ -32,6 +32,9 @@ export class SimulatedServer {
   /** Drops edits without a word, as y-partyserver does while a document is locked. */
   isLocked = false;
   maxPayload = Infinity;
+  /** Lower numbers are refused as `outdated`. */
+  minSchemaVersion = 0;
+  denialReason = 'denied';
   readonly #kind: Kind;
   #hocuspocus = this.#startHocuspocus();
   /** The store, which gets each edit immediately. */
@@ -65,8 +68,8 @@ export class SimulatedServer {
 
     const isHocuspocus = this.#kind.startsWith('hocuspocus');
     const verdict = isHocuspocus ? undefined : this.#judge(url.pathname.slice(1), url.searchParams);
-    if (verdict === 'deny') {
-      end.close(4403);
+    if (verdict === 'deny' || verdict === 'outdated') {
+      end.close(4403, verdict === 'deny' ? this.denialReason : verdict);
       return;
     }
 
@@ -167,7 +170,8 @@ export class SimulatedServer {
       onAuthenticate: async ({ documentName, requestParameters, connectionConfig }) => {
         const verdict = this.#judge(documentName, requestParameters);
         // Without a message, Hocuspocus logs nothing.
-        if (verdict === 'deny') return Promise.reject({ reason: 'denied' });
+        if (verdict === 'deny') return Promise.reject({ reason: this.denialReason });
+        if (verdict === 'outdated') return Promise.reject({ reason: verdict });
         connectionConfig.readOnly = verdict === 'read';
       },
       onLoadDocument: async ({ document, documentName }) => {
@@ -185,6 +189,7 @@ export class SimulatedServer {
 
   #judge(name: string, query: URLSearchParams) {
     this.attempts.push(name);
+    if (Number(query.get('schema')) < this.minSchemaVersion) return 'outdated';
     return query.get('login') === query.get('user') ? this.verdicts.get(name) : 'deny';
   }
 }

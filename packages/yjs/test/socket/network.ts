@@ -28,11 +28,11 @@ export class ServerEnd extends EventEmitter {
     this.#client.afterRoundTrip(() => this.emit('pong'));
   }
 
-  close(code = 1005): void {
+  close(code = 1005, reason = ''): void {
     if (this.readyState !== 1) return;
     this.readyState = 3;
     this.#client.drain(code === 1006 ? 0 : DRAIN_MS);
-    this.#client.receive(Object.assign(new Event('close'), { code, reason: '', wasClean: true }));
+    this.#client.receive(Object.assign(new Event('close'), { code, reason, wasClean: true }));
     this.emit('close', code, Buffer.alloc(0));
   }
 }

@@ -26,8 +26,8 @@ export interface AdapterListener {
   /** Gets a sync message from the server. May throw if that is malformed. */
   onSync(step: number, body: Uint8Array): void;
   /** The socket has closed, and the provider will reconnect. */
-  onClose(code: number | undefined): void;
-  onFailure(failure: 'refused' | 'closed'): void;
+  onClose(code: number | undefined, reason?: string): void;
+  onFailure(failure: 'denied' | 'closed', reason: string): void;
 }
 
 interface HocuspocusProvider extends ServerProvider {
@@ -44,7 +44,8 @@ interface HocuspocusProvider extends ServerProvider {
   send: () => void;
   on(event: 'message', listener: (data: { event: MessageEvent }) => void): void;
   on(event: 'close', listener: (data: { event?: CloseEvent }) => void): void;
-  on(event: 'authenticationFailed' | 'outgoingMessage', listener: () => void): void;
+  on(event: 'authenticationFailed', listener: (data: { reason: string }) => void): void;
+  on(event: 'outgoingMessage', listener: () => void): void;
   attach(): void;
   sendToken(): Promise<void>;
   startSync(): void;
@@ -96,13 +97,13 @@ function adaptHocuspocus(provider: HocuspocusProvider, listener: AdapterListener
   const isOpen = (): boolean => socket.webSocket?.readyState === OPEN;
   let hasSent = false;
   let hasServerLeft = false;
-  const fail = (failure: 'refused' | 'closed'): void => {
+  const fail = (failure: 'denied' | 'closed', reason: string): void => {
     hasServerLeft = true;
-    listener.onFailure(failure);
+    listener.onFailure(failure, reason);
   };
 
   provider.on('message', ({ event }) => read(event, listener, { isAddressed: true }));
-  provider.on('authenticationFailed', () => fail('refused'));
+  provider.on('authenticationFailed', ({ reason }) => fail('denied', reason));
   provider.on('outgoingMessage', () => {
     hasSent = true;
     // The socket's timeout starts only at its first message, for which it would wait forever.
@@ -118,9 +119,9 @@ function adaptHocuspocus(provider: HocuspocusProvider, listener: AdapterListener
       // The server closes each document before it drops a silent socket, and has refused nothing.
       listener.onClose(undefined);
     } else if (socket.status === 'connected' && event?.code === NORMAL_CLOSURE) {
-      fail('closed');
+      fail('closed', event.reason);
     } else {
-      listener.onClose(event?.code);
+      listener.onClose(event?.code, event?.reason);
     }
   });
   hideOwnCursor(provider);
@@ -152,7 +153,7 @@ function adaptWebsocket(provider: WebsocketProvider, listener: AdapterListener):
       if (socket === provider.ws) read(event, listener, { isAddressed: false });
     });
   });
-  provider.on('connection-close', (event) => listener.onClose(event?.code));
+  provider.on('connection-close', (event) => listener.onClose(event?.code, event?.reason));
   hideOwnCursor(provider);
   provider.connect();
 

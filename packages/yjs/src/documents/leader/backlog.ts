@@ -1,18 +1,24 @@
 import { MAX_TURNS, SWEEP_MS } from '../limits.ts';
 import type { Version } from '../store.ts';
+import type { DocumentRefusal } from '../types.ts';
 import { Backoff } from './backoff.ts';
 import { type Cut, Transfers } from './transfers.ts';
 
 /**
- * - `refused`: the server has rejected the document.
- * - `read-only`: it sends the document, but rejects its edits.
- * - `closed`: it has closed the document without a verdict, as it also does when it shuts down.
+ * - `denied`, `read-only` and `too-large`: see {@link DocumentRefusal}.
+ * - `closed`: the server has closed the document without a verdict, as it also does when it shuts down.
  * - `error`: something has failed on this device.
  * - `cut`: the socket has closed in the middle of a transfer, which may have been too large.
  */
 export type Failure =
-  | { readonly type: 'refused' | 'read-only' | 'closed' | 'error' }
+  | (ServerWords & { readonly type: DocumentRefusal['kind'] | 'closed' | 'error' })
   | ({ readonly type: 'cut' } & Cut);
+
+/** What the server has said as it refused or closed a document. */
+interface ServerWords {
+  readonly reason?: string | undefined;
+  readonly closeCode?: number | undefined;
+}
 
 /** The documents that have work to do, in the order of their turns, and their backoffs. */
 export class Backlog {
@@ -26,7 +32,7 @@ export class Backlog {
   readonly transfers: Transfers;
   readonly #backoffs = new Map<string, Backoff>();
   /** How each document's last attempt has failed, until one succeeds. */
-  readonly #verdicts = new Map<string, 'refused' | 'closed'>();
+  readonly #verdicts = new Map<string, DocumentRefusal | 'closed'>();
   #stallCount = 0;
   /**
    * After an expired login, every document is refused in turn, so these slow the whole queue down.
@@ -59,7 +65,10 @@ export class Backlog {
 
     if (failure.type === 'error') return;
     const isFirstClose = failure.type === 'closed' && !this.#verdicts.has(name);
-    this.#verdicts.set(name, isFirstClose ? 'closed' : 'refused');
+    const kind = failure.type === 'closed' ? 'denied' : failure.type;
+    const reason = failure.reason?.slice(0, MAX_REASON_LENGTH) ?? '';
+    const refusal = { kind, reason, closeCode: failure.closeCode };
+    this.#verdicts.set(name, isFirstClose ? 'closed' : refusal);
     if (!isFirstClose) this.lost.delete(name);
   }
 
@@ -126,7 +135,7 @@ export class Backlog {
   }
 
   isRefused(name: string): boolean {
-    return this.#verdicts.get(name) === 'refused';
+    return typeof this.#verdicts.get(name) === 'object';
   }
 
   /** How long the server has to answer. A slow one gets longer, or no turn would ever finish. */
@@ -135,8 +144,8 @@ export class Backlog {
     return Math.min(SWEEP_MS * 2 ** rounds, MAX_RETRY_MS);
   }
 
-  get refused(): string[] {
-    return [...this.#verdicts.keys()].filter((name) => this.isRefused(name));
+  get refusals(): [name: string, refusal: DocumentRefusal][] {
+    return [...this.#verdicts].flatMap(([name, each]) => (each === 'closed' ? [] : [[name, each]]));
   }
 
   #isDue(name: string): boolean {
@@ -153,6 +162,7 @@ const newPauses = () => ({
   retry: new Backoff(PAUSE_MS, MAX_PAUSE_MS),
 });
 
+const MAX_REASON_LENGTH = 200;
 const RETRY_MS = 1000;
 const MAX_RETRY_MS = 60_000;
 const PAUSE_MS = 10;

@@ -34,8 +34,8 @@ export class Connection {
     this.#exchange = new Exchange(options);
     this.#lease = options.open({
       onSync: (step, body) => this.#onSync(step, body),
-      onClose: (code) => this.#onClose(code),
-      onFailure: (type) => this.#fail({ type }),
+      onClose: (code, reason) => this.#onClose(code, reason),
+      onFailure: (type, reason) => this.#fail({ type, reason }),
     });
     this.#adapter = this.#lease.adapter;
   }
@@ -162,7 +162,7 @@ export class Connection {
     if (mayBlock && Y.encodeStateAsUpdate(doc, body).length > LARGE_BYTES) beforeLargeUpload();
   }
 
-  #onClose(code: number | undefined): void {
+  #onClose(code: number | undefined, reason: string | undefined): void {
     if (this.#isClosed) return;
     const { unconfirmed, isTransferLarge } = this.#options;
     // The device may have been asleep.
@@ -175,7 +175,9 @@ export class Connection {
     const isTooBig = code === MESSAGE_TOO_BIG && isSending;
     const isCut = this.#isTransferring && (isTransferLarge() || waitedMs > SWEEP_MS);
     const isForbidden = code !== undefined && code >= 4400 && code < 4500 && code !== TIMED_OUT;
-    if (isForbidden || (isTooBig && this.isAlone)) this.#fail({ type: 'refused' });
+    const words = { reason, closeCode: code };
+    if (isForbidden) this.#fail({ type: 'denied', ...words });
+    else if (isTooBig && this.isAlone) this.#fail({ type: 'too-large', ...words });
     else if (isTooBig || isCut) this.#fail({ type: 'cut', wasAlone: this.isAlone, waitedMs });
 
     this.#exchange.end();

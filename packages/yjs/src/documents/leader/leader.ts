@@ -22,6 +22,7 @@ interface Follower {
   hasSurveyed: boolean;
   /** The JSON of the last progress that it was sent. */
   progress: string;
+  copies: readonly string[] | undefined;
   isReportDue: boolean;
 }
 
@@ -105,6 +106,7 @@ class Leader {
       handled: 0,
       hasSurveyed: false,
       progress: '',
+      copies: undefined,
       isReportDue: false,
     };
     this.#followers.set(topic, follower);
@@ -140,6 +142,7 @@ class Leader {
         follower.hasSurveyed = true;
         // A tab that has missed notices starts with this, and may have missed a report.
         follower.progress = '';
+        follower.copies = undefined;
         return;
       case 'reconnect':
         return scheduler.reconnect(request);
@@ -180,12 +183,15 @@ class Leader {
     if (this.#signal.aborted) return;
     const progress = this.#scheduler.progress();
     const text = JSON.stringify(progress);
+    const { names } = this.#scheduler.catalog;
 
     for (const follower of this.#followers.values()) {
       const { handled, hasSurveyed, isReportDue } = follower;
       const isNew = text !== follower.progress;
-      if (!hasSurveyed || !(isNew || isReportDue)) continue;
-      follower.emit({ type: 'report', handled, progress: isNew ? progress : undefined });
+      const copies = names === follower.copies ? undefined : names;
+      if (!hasSurveyed || !(isNew || isReportDue || copies)) continue;
+      follower.emit({ type: 'report', handled, progress: isNew ? progress : undefined, copies });
+      follower.copies = names;
       follower.progress = text;
       follower.isReportDue = false;
     }

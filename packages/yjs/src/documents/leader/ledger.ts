@@ -1,7 +1,8 @@
 import { type Edits, editsIn } from '../../base/edits.ts';
 import { mergeUpdates } from '../../base/update.ts';
+import { newRowKey, type RowKey, schemaVersionOf, timeOf } from '../row-keys.ts';
 import { damaged, failedTo } from '../storage-errors.ts';
-import { type DocumentStore, newRowKey, type Row, type RowKey, type Version } from '../store.ts';
+import type { DocumentStore, Row, Version } from '../store.ts';
 import type { Receipt } from './receipt.ts';
 
 interface LedgerOptions {
@@ -30,8 +31,11 @@ interface Changes {
   /** Edits that replace several others. */
   merged: Row[];
   readonly obsolete: RowKey[];
-  /** Damaged edits, which move to the copies. They can never be uploaded, but are kept. */
-  readonly damaged: Row[];
+  /**
+   * Edits that move to the copies as they are. A damaged one can never be uploaded, but is kept.
+   * An older release must still find its own, or its editor would see only half of a change.
+   */
+  readonly moved: Row[];
 }
 
 /** Knows which edits of one document the server has yet to confirm, and keeps the disk in step. */
@@ -40,6 +44,10 @@ export class Ledger {
   /** The version that the document has in memory, and the one that it has on the disk. */
   version: Version | undefined;
   storedVersion: Version | undefined;
+  /** The stored edits of a higher `schemaVersion`, by id. The document does not have them. */
+  readonly withheld = new Map<string, Row>();
+  /** Whether the disk has the document. */
+  isStored = false;
   readonly #options: LedgerOptions;
   /** The unconfirmed edits, by their rows' ids. */
   readonly #edits = new Map<string, Edit>();
@@ -76,7 +84,8 @@ export class Ledger {
   async expect(keys: readonly RowKey[]): Promise<void> {
     await this.#loading;
     const known = this.#obsoleteIds;
-    if (keys.every(([, , id]) => this.#edits.has(id) || known.has(id))) return;
+    if (keys.every(([, , id]) => this.#edits.has(id) || this.withheld.has(id) || known.has(id)))
+      return;
     await this.load({ isFirst: false });
     this.#hasUnreadEdits ||= this.#readError !== undefined;
   }
@@ -88,8 +97,27 @@ export class Ledger {
    */
   addEdit({ key, update }: Row, { isStored }: Pick<Edit, 'isStored'>): void {
     this.#edits.set(key[2], { key, update, content: editsIn(update), isStored });
-    if (this.editBytes > this.#maxEditBytes) this.#compactEdits();
-    if (this.#edits.size > MAX_ROWS) this.#mergeEdits();
+    if (bytesOf(this.#ownEdits) > this.#maxEditBytes) this.#compactEdits();
+    if (this.#ownEdits.length > MAX_ROWS) this.#mergeEdits();
+  }
+
+  /** Drops the withheld edits that are no longer among `keys`, as their own release uploads them. */
+  keepWithheld(keys: readonly RowKey[]): void {
+    if (this.withheld.size === 0) return;
+    const ids = new Set(keys.map(([, , id]) => id));
+    for (const id of this.withheld.keys()) if (!ids.has(id)) this.withheld.delete(id);
+  }
+
+  admitWithheld(): void {
+    const rows = [...this.withheld.values()];
+    this.withheld.clear();
+    for (const row of rows) this.#readEdit(row);
+  }
+
+  /** Gives an empty document a row, which shows that it has been downloaded. */
+  keepEmpty(): void {
+    const isWritten = this.isStored || this.#writing || this.#changes.copies.length > 0;
+    if (!isWritten && !this.hasEdits) this.addCopy(EMPTY_UPDATE);
   }
 
   addCopy(update: Uint8Array): void {
@@ -105,8 +133,13 @@ export class Ledger {
     for (const [id, { key, update, content }] of this.#edits) {
       if (!receipt.has(content)) continue;
       this.#edits.delete(id);
-      this.#changes.copies.push(update);
       this.#changes.obsolete.push(key);
+      if (!this.#isOlder(key)) {
+        this.#changes.copies.push(update);
+        continue;
+      }
+      const movedKey = newRowKey(key[0], this.generation, schemaVersionOf(key));
+      this.#changes.moved.push({ key: movedKey, update });
     }
   }
 
@@ -154,14 +187,12 @@ export class Ledger {
   }
 
   get editBytes(): number {
-    let bytes = 0;
-    for (const { update } of this.#edits.values()) bytes += update.length;
-    return bytes;
+    return bytesOf([...this.#edits.values()]);
   }
 
   /** Whether the server has ever sent or confirmed something. */
   get hasCopies(): boolean {
-    return this.#copies.size > 0;
+    return [...this.#copies.values()].some(({ bytes }) => bytes > EMPTY_UPDATE.length);
   }
 
   get isSecuring(): boolean {
@@ -178,7 +209,7 @@ export class Ledger {
    */
   get isPending(): boolean {
     const isRecording = !this.#writeError && this.#obsoleteIds.size > 0;
-    return this.hasEdits || this.#hasUnreadEdits || isRecording;
+    return this.hasEdits || this.#hasUnreadEdits || isRecording || this.withheld.size > 0;
   }
 
   /** Whether nothing would be lost with this object, except copies that do not fit on the disk. */
@@ -200,9 +231,34 @@ export class Ledger {
     return new Set(keys.map(([, , id]) => id));
   }
 
+  /** The edits that may be merged, which would hide an older release's from it. */
+  get #ownEdits(): Edit[] {
+    return [...this.#edits.values()].filter(({ key }) => !this.#isOlder(key));
+  }
+
+  #isOlder(key: RowKey): boolean {
+    return schemaVersionOf(key) < this.#options.store.schemaVersion;
+  }
+
+  /**
+   * The copies that the whole document can replace. An older release keeps all of its own, which
+   * one of its tabs may be adding to, until it has long stopped writing.
+   */
+  get #replaceable(): RowKey[] {
+    const all = [...this.#copies.values()].map(({ key }) => key);
+    const older = [...all, ...[...this.#edits.values()].map(({ key }) => key)].filter((key) =>
+      this.#isOlder(key),
+    );
+    const isAbandoned = older.every((key) => timeOf(key) < Date.now() - ABANDONED_MS);
+    return isAbandoned && this.#changes.moved.length === 0
+      ? all
+      : all.filter((key) => !this.#isOlder(key));
+  }
+
   /** Rows keep deleted content, so a value that is replaced again and again would fill the disk. */
   #isBloated(added: Uint8Array[]): boolean {
-    const sizes = [...this.#copies.values()].map(({ bytes }) => bytes);
+    const own = [...this.#copies.values()].filter(({ key }) => !this.#isOlder(key));
+    const sizes = own.map(({ bytes }) => bytes);
     const total = [...sizes, ...added.map(({ length }) => length)].reduce(
       (sum, size) => sum + size,
       0,
@@ -213,16 +269,17 @@ export class Ledger {
   async #read(isFirst: boolean): Promise<void> {
     const { store, name } = this.#options;
     try {
-      const { generation, copies, edits } = await store.read(name);
+      const { generation, copies, edits, newerEdits, exists } = await store.read(name);
       if (isFirst) this.generation = Math.max(this.generation, generation);
       // Rows of a later generation belong to the session that will replace this one.
       if (this.#isClosed || generation > this.generation) return;
 
       const obsolete = this.#obsoleteIds;
       for (const row of copies) if (!this.#copies.has(row.key[2])) this.#readCopy(row);
-      for (const row of edits) {
-        if (!this.#edits.has(row.key[2]) && !obsolete.has(row.key[2])) this.#readEdit(row);
-      }
+      const isNew = ({ key }: Row): boolean => !this.#edits.has(key[2]) && !obsolete.has(key[2]);
+      for (const row of edits) if (isNew(row)) this.#readEdit(row);
+      for (const row of newerEdits) if (isNew(row)) this.withheld.set(row.key[2], row);
+      this.isStored ||= exists;
       this.#hasUnreadEdits = false;
       this.#readError = undefined;
     } catch (error) {
@@ -245,7 +302,7 @@ export class Ledger {
       this.addEdit(row, { isStored: true });
     } catch {
       this.#isDamaged = true;
-      this.#changes.damaged.push(row);
+      this.#changes.moved.push(row);
       this.#changes.obsolete.push(row.key);
     }
   }
@@ -258,13 +315,14 @@ export class Ledger {
 
     const state = encodeState();
     this.#maxEditBytes = Math.max(MIN_BLOAT_BYTES, 2 * state.length);
-    if (this.editBytes > this.#maxEditBytes) this.#replaceEdits([...this.#edits.values()], state);
+    const edits = this.#ownEdits;
+    if (bytesOf(edits) > this.#maxEditBytes) this.#replaceEdits(edits, state);
   }
 
   /** Leaves out the old rows that are large, or each merger would write them again. */
   #mergeEdits(): void {
-    const all = [...this.#edits.values()];
-    let laterBytes = this.editBytes;
+    const all = this.#ownEdits;
+    let laterBytes = bytesOf(all);
     const first = all.findIndex(({ update, isStored }) => {
       laterBytes -= update.length;
       return !isStored || update.length * MERGE_RATIO <= laterBytes;
@@ -275,7 +333,7 @@ export class Ledger {
   }
 
   #replaceEdits(edits: readonly Edit[], update: Uint8Array): void {
-    const key = newRowKey(this.#options.name, this.generation);
+    const key = this.#options.store.newKey(this.#options.name, this.generation);
     for (const edit of edits) {
       this.#edits.delete(edit.key[2]);
       this.#changes.obsolete.push(edit.key);
@@ -295,27 +353,25 @@ export class Ledger {
     const { store, name, encodeState, onChange } = this.#options;
     const { version, generation } = this;
     const changes = this.#changes;
-    const { copies, merged, obsolete, damaged } = changes;
+    const { copies, merged, obsolete, moved } = changes;
     const hasChanges = copies.length + obsolete.length > 0 || version !== this.storedVersion;
     if (this.#isClosed || !hasChanges) return;
+    const replaced = this.#isBloated(copies) ? this.#replaceable : [];
     this.#changes = noChanges();
     this.#writing = changes;
 
-    const replaced = this.#isBloated(copies)
-      ? [...this.#copies.values()].map(({ key }) => key)
-      : [];
     const update = replaced.length > 0 ? encodeState() : copies.length > 0 && mergeUpdates(copies);
-    const key = newRowKey(name, generation);
+    const key = store.newKey(name, generation);
     try {
-      await this.#put('copies', update ? [...damaged, { key, update }] : damaged);
+      await this.#put('copies', update ? [...moved, { key, update }] : moved);
       await this.#put('edits', merged);
+      const isTakingOver = replaced.some((each) => this.#isOlder(each)) && !this.#isDiscarded;
+      if (isTakingOver) await store.forgetOlderVersions(name, generation);
       // This waits for the rows that replace these. If a page closes in the middle of one
       // transaction with both, WebKit applies only the deletions.
       await Promise.all([this.#delete('copies', replaced), this.#delete('edits', obsolete)]);
-      if (version !== this.storedVersion && !this.#isDiscarded) {
-        await store.write(['versions'], ({ versions }) =>
-          versions.put(version, [name, generation]),
-        );
+      if (version !== undefined && version !== this.storedVersion && !this.#isDiscarded) {
+        await store.setVersion(name, generation, version);
       }
 
       // This leader may have been hung during a removal.
@@ -324,6 +380,10 @@ export class Ledger {
 
       for (const [, , id] of replaced) this.#copies.delete(id);
       if (update) this.#copies.set(key[2], { key, bytes: update.length });
+      for (const row of moved.filter((each) => this.#isOlder(each.key))) {
+        this.#copies.set(row.key[2], { key: row.key, bytes: row.update.length });
+      }
+      this.isStored = true;
       this.storedVersion = version;
       this.#writeError = undefined;
     } catch (error) {
@@ -351,14 +411,17 @@ export class Ledger {
   }
 }
 
-const noChanges = (): Changes => ({ copies: [], merged: [], obsolete: [], damaged: [] });
+const bytesOf = (rows: readonly Row[]): number =>
+  rows.reduce((sum, { update }) => sum + update.length, 0);
+
+const noChanges = (): Changes => ({ copies: [], merged: [], obsolete: [], moved: [] });
 
 function combine(earlier: Changes, later: Changes): Changes {
   return {
     copies: [...earlier.copies, ...later.copies],
     merged: [...earlier.merged, ...later.merged],
     obsolete: [...earlier.obsolete, ...later.obsolete],
-    damaged: [...earlier.damaged, ...later.damaged],
+    moved: [...earlier.moved, ...later.moved],
   };
 }
 
@@ -366,4 +429,7 @@ function combine(earlier: Changes, later: Changes): Changes {
 const MAX_ROWS = 200;
 /** A row is merged again once the later ones are this many times as large. */
 const MERGE_RATIO = 8;
+const EMPTY_UPDATE = Uint8Array.of(0, 0);
+/** No tab stays open for this long, and no deploy is rolled back so late. */
+const ABANDONED_MS = 30 * 24 * 60 * 60 * 1000;
 const MIN_BLOAT_BYTES = 2 ** 16;

@@ -1,9 +1,11 @@
 import { formatValue } from '@doyen/core/internal';
 import { MAX_CONNECTED_DOCUMENTS, MAX_SOCKETS } from '../limits.ts';
 import type { Progress } from '../protocol.ts';
+import { ANY_GENERATION } from '../row-keys.ts';
 import { damaged, failedTo, timedOut } from '../storage-errors.ts';
-import { ANY_GENERATION, type DocumentStore } from '../store.ts';
+import type { DocumentStore } from '../store.ts';
 import { Backlog } from './backlog.ts';
+import { Catalog } from './catalog.ts';
 import type { Providers } from './providers.ts';
 import { Session, type SessionHost } from './session.ts';
 import { Turns } from './turns.ts';
@@ -21,6 +23,7 @@ interface SchedulerOptions {
  * and so does an open one that has a large transfer to make.
  */
 export class Scheduler {
+  readonly catalog: Catalog;
   readonly #options: SchedulerOptions;
   readonly #sessions = new Map<string, Session>();
   readonly #backlog: Backlog;
@@ -39,6 +42,7 @@ export class Scheduler {
     const { store, providers, after } = options;
     const onChange = (): void => this.#changed();
     this.#options = options;
+    this.catalog = new Catalog(store, onChange);
     this.#backlog = new Backlog((ms) => after(ms, onChange));
     this.#turns = new Turns(this.#backlog, (name) => this.find(name));
     const onVanished = (name: string): void => this.#onVanished(name);
@@ -78,6 +82,7 @@ export class Scheduler {
         this.#surveyError = undefined;
       } catch (error) {
         this.#surveyError = failedTo('read', error);
+        this.catalog.onUnreadable();
       }
       this.#changed();
     });
@@ -137,6 +142,7 @@ export class Scheduler {
     }
 
     const [documentError] = this.#errors.values();
+    const refusals = backlog.refusals.filter(([name]) => this.#isCurrent(name));
     const slow = backlog.transfers.timedOut.find((name) => this.#isCurrent(name));
     return {
       notUploaded: [...backlog.uploads].sort(),
@@ -144,7 +150,8 @@ export class Scheduler {
       notStored: [...this.#sessions].flatMap(([name, { ledger }]) =>
         ledger.isSecuring ? name : [],
       ),
-      refused: backlog.refused.filter((name) => this.#isCurrent(name)),
+      refused: refusals.map(([name]) => name),
+      refusals: refusals.map(([, refusal]) => refusal),
       connected: [...this.#seated].filter((name) => this.#sessions.get(name)?.isSynced),
       storageError: documentError ?? this.#surveyError,
       transferError: slow === undefined ? undefined : timedOut(slow),
@@ -153,13 +160,16 @@ export class Scheduler {
   }
 
   async #survey(): Promise<void> {
-    const { edits, outdated, generations } = await this.#options.store.survey();
+    const { edits, outdated, downloaded, generations } = await this.#options.store.survey();
+    this.catalog.onSurvey({ downloaded, generations });
     for (const { name, isLoaded, generation } of this.#sessions.values()) {
       const latest = generations.get(name) ?? 0;
       if (isLoaded && generation < latest) this.#discard(name, latest);
     }
 
     this.#backlog.setDownloads(outdated);
+    for (const { name, ledger } of this.#sessions.values())
+      ledger.keepWithheld(edits.get(name) ?? []);
     const reloads: Promise<void>[] = [];
     for (const [name, keys] of edits) {
       const session = this.#sessions.get(name);
@@ -194,6 +204,7 @@ export class Scheduler {
     if (session && session.generation >= generation) return;
 
     session?.discard();
+    this.catalog.remove(name, generation);
     if (session) this.#options.store.deleteVoidRows(name, generation);
     for (const each of [this.#sessions, this.#turns, this.#errors, this.#backlog]) {
       each.delete(name);
@@ -217,6 +228,7 @@ export class Scheduler {
     const loaded = [...this.#sessions.values()].filter(({ isLoaded }) => isLoaded);
     for (const session of loaded) {
       const isClosed = session.review()?.type === 'closed';
+      if (session.ledger.isStored) this.catalog.add(session.name, session.generation);
       if (isClosed && !this.#backlog.isRefused(session.name)) this.#onFirstClose();
     }
 

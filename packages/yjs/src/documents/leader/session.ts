@@ -46,6 +46,8 @@ export class Session {
   #bytes = 0;
   #holdCount = 0;
   #hasSynced = false;
+  /** The withheld edits that the ledger had when the connection began. */
+  #vetted: ReadonlySet<string> = new Set();
 
   /** @param generation - The lowest that it can have, in case the disk cannot be read. */
   constructor(name: string, generation: number, host: SessionHost) {
@@ -112,6 +114,7 @@ export class Session {
   review(): Failure | undefined {
     const { name, ledger } = this;
     const { backlog } = this.#host;
+    this.#reviewWithheld();
     const connection = this.#connection;
 
     if (connection) ledger.confirm(connection.receipt);
@@ -139,11 +142,12 @@ export class Session {
 
     if (this.#isTooLarge) this.#encode();
     if (this.#isTooLarge) {
-      backlog.onFailure(name, { type: 'refused' });
+      backlog.onFailure(name, { type: 'too-large' });
       onChange();
       return;
     }
 
+    this.#vetted = new Set(ledger.withheld.keys());
     try {
       this.#connection = new Connection({
         doc: this.#doc,
@@ -202,7 +206,9 @@ export class Session {
   /** Whether it has something to upload or download. */
   get hasWork(): boolean {
     const { lost, transfers } = this.#host.backlog;
-    const isDue = this.ledger.hasEdits || lost.has(this.name) || this.#wantedVersion !== undefined;
+    const { hasEdits, withheld } = this.ledger;
+    const isDue =
+      hasEdits || withheld.size > 0 || lost.has(this.name) || this.#wantedVersion !== undefined;
     const isAwaited = this.isOpen && (!this.#hasSynced || transfers.has(this.name));
     return this.isLoaded && (isDue || isAwaited);
   }
@@ -261,9 +267,21 @@ export class Session {
     return this.#bytes > MAX_DOCUMENT_BYTES;
   }
 
+  /**
+   * A server that lets this release in will send it a newer one's edits anyway, so it may upload
+   * them, as after a rollback (Y88b). An earlier login proves nothing, because its socket may have
+   * died with the deploy.
+   */
+  #reviewWithheld(): void {
+    const ids = [...this.ledger.withheld.keys()];
+    if (ids.some((id) => !this.#vetted.has(id))) this.disconnect();
+    else if (ids.length > 0 && this.isSynced) this.ledger.admitWithheld();
+  }
+
   #onSynced({ isAccepted }: { readonly isAccepted: boolean }): void {
     const { backlog } = this.#host;
     this.#hasSynced = true;
+    this.ledger.keepEmpty();
     backlog.lost.delete(this.name);
     if (this.ledger.editBytes <= LARGE_BYTES) backlog.transfers.delete(this.name);
     if (isAccepted) backlog.onAccepted(this.name);

@@ -1,8 +1,9 @@
 import { Alarm } from '@doyen/core/internal';
 import { mergeUpdates } from '../../base/update.ts';
 import { SWEEP_MS } from '../limits.ts';
+import type { RowKey } from '../row-keys.ts';
 import { failedTo } from '../storage-errors.ts';
-import type { DocumentStore, Row, RowKey } from '../store.ts';
+import type { DocumentStore, Row } from '../store.ts';
 
 interface WriterOptions {
   readonly store: DocumentStore;

@@ -1,6 +1,6 @@
 import { Alarm, randomKey } from '@doyen/core/internal';
 import type { Shared } from '@doyen/core/shared';
-import type { Client, DocumentNotice, LeaderApi, Notice, Progress, Request } from '../protocol.ts';
+import type { Client, DocumentNotice, LeaderApi, Notice, Report, Request } from '../protocol.ts';
 
 export type Resource = Shared<LeaderApi, undefined, Notice>;
 
@@ -8,8 +8,7 @@ export interface LinkListener {
   /** A leader is listening, which may have missed every earlier request. */
   onAttach(): void;
   onNotice(client: Client, notice: DocumentNotice): void;
-  /** A report has arrived. It has no `progress` if that is unchanged. */
-  onReport(progress: Progress | undefined): void;
+  onReport(report: Report): void;
   onAvailabilityChange(): void;
 }
 
@@ -85,7 +84,7 @@ export class LeaderLink {
     }
 
     this.handled = notice.handled;
-    this.#listener.onReport(notice.progress);
+    this.#listener.onReport(notice);
   }
 
   /** One call at a time keeps requests in order, and keeps them from piling up at a hung leader. */

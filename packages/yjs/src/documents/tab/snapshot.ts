@@ -1,28 +1,35 @@
 import type { Progress } from '../protocol.ts';
-import type { DocumentStatus, DocumentsSnapshot } from '../types.ts';
+import type { DocumentRefusal, DocumentStatus, DocumentsSnapshot } from '../types.ts';
+
+/** The status of an open document that is in no list. */
+export type OpenStatus = Extract<DocumentStatus, 'not-downloaded' | 'connecting' | 'synced'>;
 
 /** What a tab knows besides the leader's report. */
 export interface TabFacts {
   readonly status: DocumentsSnapshot['status'];
   /** The documents with edits that the report may not account for. */
   readonly ahead: readonly string[];
-  /** The open documents that have no working connection. */
-  readonly connecting: readonly string[];
+  readonly open: readonly (readonly [name: string, status: OpenStatus])[];
   readonly storageError: string | undefined;
 }
+
+type HasCopy = (name: string) => boolean | undefined;
 
 /** Turns reports and a tab's own facts into snapshots, and keeps each until something changes. */
 export class Snapshots {
   current = STARTING;
   #description = '';
   #progress: Progress | undefined;
+  #hasCopy: HasCopy | undefined;
   #facts = '';
 
-  update(progress: Progress, facts: TabFacts): void {
+  update(progress: Progress, hasCopy: HasCopy, facts: TabFacts): void {
     // The lists can be long, and most keystrokes change nothing.
     const described = JSON.stringify(facts);
-    if (progress === this.#progress && described === this.#facts) return;
+    const hasSameCopies = hasCopy === this.#hasCopy;
+    if (progress === this.#progress && hasSameCopies && described === this.#facts) return;
     this.#progress = progress;
+    this.#hasCopy = hasCopy;
     this.#facts = described;
 
     const lists = {
@@ -32,26 +39,37 @@ export class Snapshots {
       refused: progress.refused,
       storageError: facts.storageError ?? progress.storageError ?? progress.transferError,
     };
-    const description = JSON.stringify([lists, facts.connecting]);
-    if (description !== this.#description) this.current = snapshotOf(lists, facts.connecting);
+    const description = JSON.stringify([lists, facts.open, progress.refusals]);
+    if (description === this.#description && hasSameCopies) return;
     this.#description = description;
+
+    const refusals = new Map(
+      progress.refused.map((name, index) => [name, progress.refusals?.[index] ?? DENIED]),
+    );
+    const statusOf = statusesOf(lists, facts.open, hasCopy);
+    this.current = { ...lists, statusOf, refusalOf: (name) => refusals.get(name) };
   }
 }
 
-function snapshotOf(
-  lists: Omit<DocumentsSnapshot, 'statusOf'>,
-  connecting: readonly string[],
-): DocumentsSnapshot {
+function statusesOf(
+  lists: Omit<DocumentsSnapshot, 'statusOf' | 'refusalOf'>,
+  open: TabFacts['open'],
+  hasCopy: HasCopy,
+): DocumentsSnapshot['statusOf'] {
   // A later list overrides an earlier one.
-  const statuses = new Map<string, DocumentStatus>();
-  for (const name of connecting) statuses.set(name, 'connecting');
+  const statuses = new Map<string, DocumentStatus>(open);
   for (const name of lists.notDownloaded) statuses.set(name, 'not-downloaded');
   for (const name of lists.notUploaded) statuses.set(name, 'not-uploaded');
   for (const name of lists.refused) statuses.set(name, 'refused');
 
-  const otherwise = lists.status === 'ready' ? 'synced' : 'connecting';
-  return { ...lists, statusOf: (name) => statuses.get(name) ?? otherwise };
+  return (name) => {
+    const isStored = lists.status === 'ready' ? hasCopy(name) : undefined;
+    const otherwise = isStored ? 'synced' : 'not-downloaded';
+    return statuses.get(name) ?? (isStored === undefined ? 'connecting' : otherwise);
+  };
 }
+
+const DENIED: DocumentRefusal = { kind: 'denied', reason: '', closeCode: undefined };
 
 export const NO_PROGRESS: Progress = {
   notUploaded: [],
@@ -69,4 +87,5 @@ export const STARTING: DocumentsSnapshot = {
   refused: [],
   storageError: undefined,
   statusOf: () => 'connecting',
+  refusalOf: () => undefined,
 };

@@ -10,8 +10,9 @@ import { guardListeners } from '../../base/guard-listeners.ts';
 import { mergeUpdates } from '../../base/update.ts';
 import { keepRedundantFormatting } from '../formatting.ts';
 import type { Client, DocumentNotice } from '../protocol.ts';
+import { ANY_GENERATION } from '../row-keys.ts';
 import { damaged, failedTo } from '../storage-errors.ts';
-import { ANY_GENERATION, type DocumentStore, newRowKey } from '../store.ts';
+import type { DocumentStore } from '../store.ts';
 import type { OpenDocument } from '../types.ts';
 import { EditWriter } from './edit-writer.ts';
 import type { LeaderLink } from './leader-link.ts';
@@ -76,6 +77,8 @@ export class TabDocument {
   /** The number of the last edit's request, which is `Infinity` while that waits. */
   #lastEdit = 0;
   #isEnded = false;
+  /** Whether it has been on the disk or in sync, which is all that an empty one can show. */
+  #hasArrived = false;
 
   constructor(name: string, owner: DocumentOwner) {
     const [doc, awareness] = [this.#doc, this.#awareness];
@@ -84,7 +87,7 @@ export class TabDocument {
     this.#owner = owner;
     this.#writer = new EditWriter({
       store: owner.store,
-      newKey: () => newRowKey(name, this.#copy.generation),
+      newKey: () => owner.store.newKey(name, this.#copy.generation),
       onChange: () => this.#onWritten(),
     });
 
@@ -136,6 +139,7 @@ export class TabDocument {
 
   onReport(): void {
     if (this.#subscription.awaited === 'report') this.#subscription.awaited = undefined;
+    this.#hasArrived ||= this.isAttached && this.#owner.isConnected(this.name);
     this.#discardIfUploaded();
 
     // After a clearing, the leader lacks everything until it has synced. Only then does its answer
@@ -170,6 +174,12 @@ export class TabDocument {
     return !this.isClosed && this.#subscription.isAnswered;
   }
 
+  /** Whether it has anything of the document, or `undefined` while it reads the disk. */
+  get hasCopy(): boolean | undefined {
+    if (this.#hasArrived || this.#doc.store.clients.size > 0) return true;
+    return this.#startup?.isLoaded === false ? undefined : false;
+  }
+
   /** Whether it may have an edit that the last report does not account for. */
   get isAhead(): boolean {
     const isSending = this.#batch.length > 0 || this.#lastEdit > this.#owner.link.handled;
@@ -195,7 +205,8 @@ export class TabDocument {
 
   async #load(startup: Startup): Promise<void> {
     try {
-      const { generation, copies, edits } = await this.#owner.store.read(this.name);
+      const { generation, copies, edits, exists } = await this.#owner.store.read(this.name);
+      this.#hasArrived = exists;
       this.#copy.generation = generation;
       const applyRows = () => [...copies, ...edits].map(({ update }) => this.#applyRow(update));
       if (!this.isClosed) Y.transact(this.#doc, applyRows, this, false);
@@ -279,7 +290,7 @@ export class TabDocument {
   #share(update: Uint8Array): void {
     if (this.#copy.isCleared || this.#isEnded) return;
     const { name, client } = this;
-    const key = newRowKey(name, this.#copy.generation);
+    const key = this.#owner.store.newKey(name, this.#copy.generation);
     this.#writer.write([{ key, update }]);
 
     const send = (): void => {

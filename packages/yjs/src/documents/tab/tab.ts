@@ -1,10 +1,11 @@
 import { withResolvers } from '@doyen/core/internal';
 import { MAX_OPEN_DOCUMENTS } from '../limits.ts';
-import type { Client, Progress, Request } from '../protocol.ts';
-import { DocumentStore } from '../store.ts';
+import type { Client, DocumentNotice, Report, Request } from '../protocol.ts';
+import type { DocumentStore } from '../store.ts';
 import type { DocumentsSnapshot, OpenDocument } from '../types.ts';
+import { Copies } from './copies.ts';
 import { LeaderLink, type Resource } from './leader-link.ts';
-import { NO_PROGRESS, Snapshots } from './snapshot.ts';
+import { NO_PROGRESS, type OpenStatus, Snapshots } from './snapshot.ts';
 import { TabDocument } from './tab-document.ts';
 
 /**
@@ -17,6 +18,7 @@ export class Tab {
   readonly #onChange: () => void;
   readonly #documents = new Map<Client, TabDocument>();
   readonly #snapshots = new Snapshots();
+  readonly #copies = new Copies();
   #link: LeaderLink | undefined;
   #progress = NO_PROGRESS;
   #notUploaded = new Set<string>();
@@ -29,11 +31,11 @@ export class Tab {
   #isChangeDue = false;
 
   /** @param onChange - Runs in a microtask, because `open()` and edits can happen in a render. */
-  constructor(database: string, resource: Resource, onChange: () => void) {
+  constructor(store: DocumentStore, resource: Resource, onChange: () => void) {
     this.#resource = resource;
     this.#onChange = onChange;
-    this.store = new DocumentStore(database);
-    this.store.addEventListener('cleared', () => this.#forEach((each) => each.onCleared()));
+    this.store = store;
+    this.store.addEventListener('cleared', () => this.#onCleared());
     this.store.addEventListener('forgotten', () => this.#onForgotten());
   }
 
@@ -51,9 +53,16 @@ export class Tab {
     return document.handle;
   }
 
-  /** Closes this tab's documents of that name, and drops their edits. */
-  end(name: string): void {
+  /** Closes this tab's documents of that name, deletes the copy, and returns its next generation. */
+  async remove(name: string): Promise<number> {
+    this.#copies.onRemoved(name, Infinity);
     this.#forEach((document) => document.name === name && document.end());
+    try {
+      return await this.store.remove(name);
+    } catch (error) {
+      this.#copies.onRemoved(name, 0);
+      throw error;
+    }
   }
 
   /** Keeps the tab taking part until the returned function is called, once. */
@@ -71,6 +80,7 @@ export class Tab {
     const release = this.retain();
     const link = this.#link;
     const sequence = link?.send(request) ?? 0;
+    if (request.type === 'remove') this.#copies.onRemoved(request.name, sequence);
     await this.until(() => (link?.handled ?? 0) >= sequence, signal);
     release();
   }
@@ -113,10 +123,11 @@ export class Tab {
       onAttach: () => {
         // Clearing site data closes the database, and is always followed by a new attachment.
         this.store.watch();
+        this.#copies.onAttach();
         this.#forEach((document) => document.isFinished || document.attach());
       },
-      onNotice: (client, notice) => this.#documents.get(client)?.onNotice(notice),
-      onReport: (progress) => this.#onReport(progress),
+      onNotice: (client, notice) => this.#onNotice(client, notice),
+      onReport: (report) => this.#onReport(report),
       onAvailabilityChange: () => this.#changed(),
     });
     return this.#link;
@@ -127,7 +138,20 @@ export class Tab {
     this.#link = undefined;
   }
 
-  #onReport(progress: Progress | undefined): void {
+  #onNotice(client: Client, notice: DocumentNotice): void {
+    const document = this.#documents.get(client);
+    if (document && notice.type === 'removed') this.#copies.onRemoved(document.name, 0);
+    document?.onNotice(notice);
+  }
+
+  #onCleared(): void {
+    this.#copies.onCleared();
+    this.#forEach((document) => document.onCleared());
+  }
+
+  #onReport(report: Report): void {
+    const { progress } = report;
+    this.#copies.onReport(report);
     if (progress) {
       this.#progress = progress;
       this.#notUploaded = new Set(progress.notUploaded);
@@ -172,7 +196,7 @@ export class Tab {
 
   #refresh(): void {
     const ahead: string[] = [];
-    const connecting = new Set<string>();
+    const open = new Map<string, OpenStatus>();
     let storageError: string | undefined;
     for (const document of this.#documents.values()) {
       const { name, isAttached, isClosed } = document;
@@ -182,19 +206,19 @@ export class Tab {
       }
 
       const isConnected = isAttached && this.#connected.has(name) && this.#link?.hasLeader;
-      if (!isClosed && !isConnected) connecting.add(name);
+      const waiting = document.hasCopy === false ? 'not-downloaded' : 'connecting';
+      // Of two documents with one name, the one that is still loading decides.
+      if (!isClosed && (open.get(name) ?? 'synced') === 'synced') {
+        open.set(name, isConnected ? 'synced' : waiting);
+      }
       if (document.isAhead) ahead.push(name);
       storageError ??= document.storageError;
     }
 
     const started = this.#hasReport ? 'ready' : 'starting';
     const status = this.store.isForgotten ? 'forgotten' : started;
-    this.#snapshots.update(this.#progress, {
-      status,
-      ahead,
-      connecting: [...connecting],
-      storageError,
-    });
+    const facts = { status, ahead, open: [...open], storageError } as const;
+    this.#snapshots.update(this.#progress, this.#copies.has, facts);
     this.#isStale = false;
   }
 }

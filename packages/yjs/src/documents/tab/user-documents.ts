@@ -10,12 +10,14 @@ import {
   setDeadline,
   UnloadPrompt,
 } from '@doyen/core/internal';
+import type * as Y from 'yjs';
 import { callGuarded } from '../../base/guard-listeners.ts';
 import { MAX_OPEN_DOCUMENTS } from '../limits.ts';
 import type { DocumentStore } from '../store.ts';
 import type { DocumentsSnapshot, OpenDocument, SharedDocuments } from '../types.ts';
 import { checkName, checkVersions } from './arguments.ts';
 import type { Resource } from './leader-link.ts';
+import { forgottenError, fromDisk, readCopy } from './read-copy.ts';
 import { STARTING } from './snapshot.ts';
 import { Tab } from './tab.ts';
 
@@ -29,6 +31,8 @@ interface Subscriber {
 export class UserDocuments {
   readonly handle: SharedDocuments = {
     open: (name) => this.#open(name),
+    read: (name) => this.#read(name),
+    listCopies: () => this.#listCopies(),
     keepOffline: (versions) => this.#keepOffline(versions),
     remove: (name) => this.#remove(name),
     forget: (options) => this.#forget(options),
@@ -37,14 +41,14 @@ export class UserDocuments {
     getSnapshot: () => this.#tab.snapshot,
     getServerSnapshot: () => STARTING,
   };
-  readonly #database: string;
+  readonly #openStore: () => DocumentStore;
   readonly #resource: Resource;
   readonly #subscribers = new Set<Subscriber>();
   readonly #prompt = new UnloadPrompt();
   #tab: Tab;
 
-  constructor(database: string, resource: Resource) {
-    this.#database = database;
+  constructor(openStore: () => DocumentStore, resource: Resource) {
+    this.#openStore = openStore;
     this.#resource = resource;
     this.#tab = this.#createTab();
   }
@@ -62,6 +66,16 @@ export class UserDocuments {
     throw new DoyenError('busy', message);
   }
 
+  async #read(name: string): Promise<Y.Doc | undefined> {
+    checkName(name, 'read()');
+    return readCopy(this.#use('read()').store, name);
+  }
+
+  async #listCopies(): Promise<Map<string, string>> {
+    const { store } = this.#use('listCopies()');
+    return fromDisk(store, 'listCopies()', store.listCopies());
+  }
+
   async #keepOffline(versions: object): Promise<void> {
     const entries = checkVersions(versions);
     const tab = this.#use('keepOffline()');
@@ -76,8 +90,7 @@ export class UserDocuments {
     checkName(name, 'remove()');
     const tab = this.#use('remove()');
 
-    tab.end(name);
-    const removed = tab.store.remove(name);
+    const removed = tab.remove(name);
     const generation = await removed.catch(failure('remove(): the copy could not be deleted'));
     await withinPatience((signal) => tab.request({ type: 'remove', name, generation }, signal));
   }
@@ -123,7 +136,7 @@ export class UserDocuments {
   }
 
   #createTab(): Tab {
-    return new Tab(this.#database, this.#resource, () => this.#notify());
+    return new Tab(this.#openStore(), this.#resource, () => this.#notify());
   }
 
   #notify(): void {
@@ -142,10 +155,7 @@ export class UserDocuments {
       const message = `${operation} needs a browser. Call it from an effect or an event handler, not during server rendering.`;
       throw new DoyenError('unsupported', message);
     }
-    if (this.store.isForgotten) {
-      const message = `${operation}: a tab has called forget() for this user. Call reopen() after their next login.`;
-      throw new DoyenError('left', message);
-    }
+    if (this.store.isForgotten) throw forgottenError(operation);
     return this.#tab;
   }
 }
