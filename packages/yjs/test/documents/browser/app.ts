@@ -2,7 +2,7 @@
 import { HocuspocusProvider, HocuspocusProviderWebsocket } from '@hocuspocus/provider';
 import { WebsocketProvider } from 'y-websocket';
 import type * as Y from 'yjs';
-import { sharedDocuments } from '../../../src/index.ts';
+import { type DocumentsFactory, sharedDocuments } from '../../../src/index.ts';
 import type { ServerKind } from '../../socket/servers.ts';
 import { databases } from './databases.ts';
 import { faults } from './faults.ts';
@@ -13,6 +13,7 @@ export interface Settings {
   readonly url: string;
   readonly user: string;
   readonly sessionAwareness?: boolean;
+  readonly schemaVersion?: number;
 }
 
 type Documents = ReturnType<ReturnType<typeof sharedDocuments>>;
@@ -33,11 +34,12 @@ export const app = {
   ...databases,
 
   start(settings: Settings): void {
-    const notesOf = sharedDocuments('notes', ({ user, signal }) => {
+    const { schemaVersion } = settings;
+    const factory: DocumentsFactory = ({ user, signal }) => {
       const connect = connectorOf({ ...settings, user }, signal);
       return (name, doc) => counted(name, connect(name, doc));
-    });
-    notes = notesOf(settings.user);
+    };
+    notes = sharedDocuments('notes', factory, { schemaVersion })(settings.user);
     notes.subscribe((snapshot) => {
       shown = snapshot;
     });
@@ -101,6 +103,15 @@ export const app = {
     return words;
   },
 
+  /** Returns the words of every copy, without opening any. */
+  async copies(): Promise<Record<string, string[]>> {
+    const words: Record<string, string[]> = {};
+    for (const name of (await notes.listCopies()).keys()) {
+      words[name] = wordsOf((await notes.read(name)) as Y.Doc);
+    }
+    return words;
+  },
+
   /** Opens a document, and types before it has loaded. */
   scribble(name: string, word: string): void {
     opened.set(name, notes.open(name));
@@ -139,6 +150,7 @@ export const app = {
     storageError: shown.storageError ?? null,
   }),
   statusOf: (name: string) => shown.statusOf(name),
+  refusalOf: (name: string) => shown.refusalOf(name),
   keepOffline: (versions: Record<string, number | string>) => notes.keepOffline(versions),
   remove: (name: string) => notes.remove(name),
   forget: (options: { discardEdits?: boolean } = {}) => notes.forget(options),

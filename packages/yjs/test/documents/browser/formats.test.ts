@@ -27,12 +27,12 @@ const WAITING = {
 };
 
 /** Starts the app offline, on a database that is already there. */
-async function startOn(database: Database) {
+async function startOn(database: Database, schemaVersion = 0) {
   const home = await start();
   home.goOffline();
   const tab = await home.blankTab();
   await tab.restore(database);
-  await home.start(tab);
+  await home.start(tab, { schemaVersion });
   return { home, tab };
 }
 
@@ -72,6 +72,32 @@ describe('what 0.5 stored', () => {
     const tab = await (await start()).tabWith('list');
     const layoutOf = ({ name, version, stores }: Database) => [name, version, Object.keys(stores)];
     expect((await tab.dump('doyen-documents')).map(layoutOf)).toEqual([layoutOf(readSample())]);
+  });
+});
+
+describe('what 0.6 stored with a schemaVersion', () => {
+  it('Y88: opens whole, shows an older release only its own, and is uploaded', async () => {
+    const sample = JSON.parse(readFileSync(new URL('../0.6/documents.jsonl', SAMPLE), 'utf8'));
+    const { home, tab } = await startOn(sample, 2);
+    const { photos, trash, ...older } = WORDS;
+    const edited = {
+      list: ['bread', 'callout', 'cheese'],
+      draft: ['second', 'third'],
+      plan: ['soon'],
+    };
+    expect(await tab.copies()).toEqual({ ...older, ...edited, photos: ['beach'], blank: [] });
+    await eventually(tab.snapshot).toEqual({ ...IDLE, notUploaded: ['draft', 'list', 'plan'] });
+
+    const old = await home.blankTab();
+    await home.start(old);
+    expect(await old.copies()).toEqual(older);
+    await home.release(old).close();
+
+    home.goOnline();
+    await eventually(tab.snapshot).toEqual(IDLE);
+    for (const [name, words] of Object.entries(edited)) {
+      expect(await home.wordsOnServer(name)).toEqual(words);
+    }
   });
 });
 

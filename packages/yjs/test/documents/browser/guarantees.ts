@@ -18,6 +18,32 @@ export function itStores(start: Start): void {
   itWorksOffline(start);
   itSurvivesListeners(start);
   itForgets(start);
+  itKeepsReleasesApart(start);
+}
+
+function itKeepsReleasesApart(start: Start): void {
+  it('Y88, Y89, Y92: a new release uploads the edits of an expired login, and of an old tab', async () => {
+    const home = await start();
+    const old = await home.tabWith('list');
+    home.goOffline();
+    await old.type('list', 'bread');
+    const tab = await home.tab({ schemaVersion: 2 });
+    await tab.jot({ list: 'callout', diary: 'rain' });
+    await eventually(tab.copies).toEqual({ list: ['bread', 'callout'], diary: ['rain'] });
+
+    home.judge = () => 'deny';
+    home.goOnline();
+    await eventually(() => tab.refusalOf('diary')).toMatchObject({ kind: 'denied' });
+    await expect(old.forget()).rejects.toMatchObject({ code: 'save-failed' });
+    expect([await old.copies(), await old.words('list')]).toEqual([{ list: ['bread'] }, ['bread']]);
+
+    await home.release(old).close();
+    home.judge = () => 'write';
+    await tab.reopen();
+    await eventually(tab.snapshot).toEqual(IDLE);
+    expect(await home.wordsOnServer('list')).toEqual(['bread', 'callout']);
+    expect(await home.wordsOnServer('diary')).toEqual(['rain']);
+  });
 }
 
 function itWorksOffline(start: Start): void {
