@@ -2,12 +2,14 @@ import express, { type Express, type Request } from 'express';
 import { accounts, userOf } from './accounts.ts';
 import { isDeleted, list, type NoteId, remove } from './database.ts';
 
-const fail = (status: number, message: string) => Object.assign(new Error(message), { status });
+/** The page gets the reason from `refusalOf()`. */
+const fail = (status: number, reason: string) =>
+  Object.assign(new Error(reason), { status, reason });
 
 /** An old tab can hold one user's notes and send the next user's token. */
 async function authenticate(token: string | undefined, user: unknown) {
   const login = token && (await userOf(token));
-  if (!login || login !== user) throw fail(401, 'Wrong login');
+  if (!login || login !== user) throw fail(401, 'logged-out');
   return encodeURIComponent(login);
 }
 
@@ -21,14 +23,19 @@ export function idOf(documentName: string): NoteId {
 }
 
 /** Throws unless this login may sync the document. */
-export async function authorize(token: string | undefined, user: unknown, documentName: string) {
+export async function authorize(
+  token: string | undefined,
+  query: URLSearchParams,
+  documentName: string,
+) {
   const id = idOf(documentName);
-  if (id[0] !== (await authenticate(token, user))) throw fail(403, 'Not your note');
-  if (isDeleted(id)) throw fail(410, 'Deleted');
+  const user = await authenticate(token, query.get('user'));
+  if (id[0] !== user) throw fail(403, 'forbidden');
+  if (isDeleted(id)) throw fail(410, 'deleted');
 }
 
 /** Serves the page, the login and the list of notes. */
-export function createApp(onDelete: (documentName: string) => void): Express {
+export function createApp(disconnect: (documentName: string) => void): Express {
   const ownerOf = (request: Request) =>
     authenticate(request.get('authorization')?.replace('Bearer ', ''), request.query['user']);
 
@@ -39,10 +46,12 @@ export function createApp(onDelete: (documentName: string) => void): Express {
     response.json(list(await ownerOf(request)));
   });
 
-  app.delete('/api/notes/:name', async (request, response) => {
-    const documentName = `${await ownerOf(request)}/${request.params.name}`;
+  // A path cannot hold a name such as `..`, so that can also be in the query.
+  app.delete('/api/notes{/:name}', async (request, response) => {
+    const name = request.params.name ?? request.query['name'] ?? '';
+    const documentName = `${await ownerOf(request)}/${name}`;
     remove(idOf(documentName));
-    onDelete(documentName);
+    disconnect(documentName);
     response.sendStatus(204);
   });
   return app;

@@ -1,7 +1,9 @@
-import { useDocument } from '@doyen/react';
 import { useState, useSyncExternalStore } from 'react';
-import { Editor } from './editor.tsx';
-import { deleteNote, notesOf } from './notes.ts';
+import { Delete } from './delete.tsx';
+import { Note } from './note.tsx';
+import { createNote, notesOf } from './notes.ts';
+import { Refusals } from './refusals.tsx';
+import { Search } from './search.tsx';
 import { useTitles } from './use-titles.ts';
 
 const LABELS = {
@@ -13,53 +15,42 @@ const LABELS = {
 };
 
 export function App({ user }: { user: string }) {
-  const notes = notesOf(user);
-  const { status, statusOf, notUploaded, storageError } = useSyncExternalStore(
-    notes.subscribe,
-    notes.getSnapshot,
-    notes.getServerSnapshot,
-  );
+  const { subscribe, getSnapshot, getServerSnapshot } = notesOf(user);
+  const snapshot = useSyncExternalStore(subscribe, getSnapshot, getServerSnapshot);
+  const { status, statusOf, notUploaded, storageError } = snapshot;
   const { titles, entries } = useTitles(user);
-  const [selected, select] = useState<string>();
-  const note = useDocument(notes, entries.find(([name]) => name === selected)?.[0]);
-  const [error, setError] = useState('');
+  const [selected, select] = useState('');
 
   function create(form: FormData) {
-    const name = crypto.randomUUID(); // never the name of a deleted note
-    titles?.set(name, String(form.get('title')));
-    select(name);
-  }
-
-  function remove(name: string) {
-    setError('');
-    if (titles) deleteNote(user, titles, name).catch(() => setError('Cannot delete the note now.'));
+    if (titles) select(createNote(user, titles, String(form.get('title')).trim() || 'Untitled'));
   }
 
   if (status === 'forgotten') return <a href="/">Log in again</a>;
   return (
     <>
       <p role="status">{notUploaded.length > 0 && 'Some edits are not uploaded yet.'}</p>
-      <p role="alert">{storageError ?? error}</p>
+      <p role="alert">{storageError}</p>
+      {titles && <Refusals user={user} titles={titles} snapshot={snapshot} onKeep={select} />}
       <form action={create}>
         <input name="title" aria-label="Title" placeholder="Title" required />
         <button type="submit" disabled={!titles}>
           Add note
         </button>
       </form>
-      <ul>
-        {entries.map(([name, title]) => (
-          <li key={name}>
-            <button type="button" aria-current={name === selected} onClick={() => select(name)}>
-              {title}
-            </button>
-            <small>{LABELS[statusOf(name)]}</small>
-            <button type="button" onClick={() => remove(name)}>
-              Delete
-            </button>
-          </li>
-        ))}
-      </ul>
-      {note && <Editor note={note} user={user} />}
+      {titles && (
+        <Search key={user} user={user} entries={entries}>
+          {([name, title]) => (
+            <li key={name}>
+              <button type="button" aria-current={name === selected} onClick={() => select(name)}>
+                {title}
+              </button>
+              <small>{LABELS[statusOf(name)]}</small>
+              <Delete user={user} titles={titles} name={name} />
+            </li>
+          )}
+        </Search>
+      )}
+      {titles?.has(selected) && <Note user={user} name={selected} />}
     </>
   );
 }

@@ -8,7 +8,7 @@ const MAX_NOTES = 5000; // for each user
 const MAX_DELETED_NOTES = 100_000;
 
 // SQLite blocks the process while it waits for a lock, so it gives up soon, and the device retries.
-const db = new DatabaseSync('notes.sqlite', { timeout: 20 });
+export const db = new DatabaseSync('notes.sqlite', { timeout: 20 });
 // A deleted note keeps its row, without a state, so that no device can bring it back.
 db.exec(`PRAGMA journal_mode = WAL;
   CREATE TABLE IF NOT EXISTS notes (

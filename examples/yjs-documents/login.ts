@@ -5,8 +5,7 @@ export function readSession(): { user: string; token: string } | null {
 }
 
 export async function logIn(user: string) {
-  const response = await fetch(`/sessions/${encodeURIComponent(user)}`, { method: 'POST' });
-  if (!response.ok) throw new Error(`The server answered with ${response.status}.`);
+  const response = await request('POST', user);
   localStorage.setItem('notes-session', await response.text());
 }
 
@@ -17,6 +16,13 @@ export async function getToken() {
 export async function endSession(user: string) {
   const session = readSession();
   if (session?.user !== user) return; // an old tab must not log out the next user
-  localStorage.removeItem('notes-session');
-  await fetch(`/sessions/${session.token}`, { method: 'DELETE' });
+  await request('DELETE', session.token); // first, because a retry needs the token
+  if (readSession()?.token === session.token) localStorage.removeItem('notes-session');
+}
+
+async function request(method: string, id: string) {
+  const signal = AbortSignal.timeout(10_000);
+  const response = await fetch(`/sessions/${encodeURIComponent(id)}`, { method, signal });
+  if (!response.ok) throw new Error(`The server answered with ${response.status}.`);
+  return response;
 }

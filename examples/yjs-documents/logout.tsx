@@ -1,36 +1,52 @@
 import { DoyenError } from '@doyen/react';
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
+import { Confirm } from './confirm.tsx';
 import { endSession } from './login.ts';
 import { notesOf } from './notes.ts';
 
-const NOT_UPLOADED = 'Some edits could not be uploaded.';
-
 export function Logout({ user }: { user: string }) {
-  const [problem, setProblem] = useState('');
+  const [step, setStep] = useState<'idle' | 'waiting' | 'asking' | 'failed'>('idle');
 
   async function logOut(discardEdits: boolean) {
-    setProblem('');
+    setStep('waiting');
     try {
       await notesOf(user).forget({ discardEdits }); // first, because uploads need the session
       await endSession(user);
       location.replace('/');
     } catch (error) {
       const hasEdits = !discardEdits && error instanceof DoyenError && error.code === 'save-failed';
-      setProblem(hasEdits ? NOT_UPLOADED : `Cannot log out: ${error}`);
+      setStep(hasEdits ? 'asking' : 'failed');
     }
   }
 
+  // The question ends when the last edit has been uploaded after all.
+  useEffect(() => {
+    if (step !== 'asking') return;
+    let hadEdits = false;
+    return notesOf(user).subscribe(({ notUploaded }) => {
+      if (hadEdits && notUploaded.length === 0) setStep('idle');
+      hadEdits = notUploaded.length > 0;
+    });
+  }, [user, step]);
+
   return (
     <header>
-      <p role="alert">{problem}</p>
-      {problem === NOT_UPLOADED && (
-        <button type="button" onClick={() => logOut(true)}>
-          Discard edits and log out
-        </button>
-      )}
-      <button type="button" onClick={() => logOut(false)}>
+      <p role="status">{step === 'waiting' ? 'Logging out…' : `Logged in as ${user}`}</p>
+      <p role="alert">
+        {step === 'failed' && 'You are still logged in. Go online, and try again.'}
+      </p>
+      <button type="button" onClick={() => step !== 'waiting' && logOut(false)}>
         Log out
       </button>
+      {step === 'asking' && (
+        <Confirm
+          action="Discard edits and log out"
+          onConfirm={() => logOut(true)}
+          onCancel={() => setStep('idle')}
+        >
+          Some edits could not be uploaded.
+        </Confirm>
+      )}
     </header>
   );
 }

@@ -1,6 +1,6 @@
 import { sharedDocuments } from '@doyen/yjs';
 import { HocuspocusProvider, HocuspocusProviderWebsocket } from '@hocuspocus/provider';
-import type * as Y from 'yjs';
+import * as Y from 'yjs';
 import { getToken } from './login.ts';
 
 export const notesOf = sharedDocuments('notes', ({ user, signal }) => {
@@ -20,6 +20,15 @@ export const notesOf = sharedDocuments('notes', ({ user, signal }) => {
     });
 });
 
+export function createNote(user: string, titles: Y.Map<string>, title: string) {
+  const name = crypto.randomUUID(); // never the name of a deleted note
+  const { doc } = notesOf(user).open(name);
+  doc.getMap('meta').set('createdAt', Date.now()); // without content, nothing would be stored
+  doc.destroy();
+  titles.set(name, title);
+  return name;
+}
+
 /** Downloads the notes that have changed, and drops those that were deleted on any device. */
 export async function refresh(user: string, titles: Y.Map<string>) {
   const { versions, deleted } = await (await request(user, 'GET', '/api/notes')).json();
@@ -27,26 +36,57 @@ export async function refresh(user: string, titles: Y.Map<string>) {
   // A note that the server does not know may be newer than its last backup, and be on this device.
   const unknown = Object.fromEntries([...titles.keys()].map((name) => [name, 0]));
   await notesOf(user).keepOffline({ ...unknown, ...versions });
-  for (const name of deleted) await drop(user, name);
+  await drop(user, deleted);
+}
+
+/** Deletes the copies of these notes, unless they have edits that the user may want to keep. */
+async function drop(user: string, names: string[]) {
+  const notes = notesOf(user);
+  if (names.every((name) => notes.getSnapshot().statusOf(name) === 'not-downloaded')) return;
+
+  const copies = await notes.listCopies();
+  for (const name of names.filter((each) => copies.has(each))) {
+    const { status, notUploaded } = notes.getSnapshot();
+    if (status === 'ready' && !notUploaded.includes(name)) await notes.remove(name);
+  }
 }
 
 export async function deleteNote(user: string, titles: Y.Map<string>, name: string) {
-  await request(user, 'DELETE', `/api/notes/${encodeURIComponent(name)}`);
+  await request(user, 'DELETE', '/api/notes', { name });
   titles.delete(name);
   await notesOf(user).remove(name);
 }
 
-/** The server lists every deleted note each time, so this remembers which ones are gone here. */
-async function drop(user: string, name: string) {
-  const key = `dropped-note/${encodeURIComponent(user)}/${name}`;
-  const hasNewEdits = notesOf(user).getSnapshot().notUploaded.includes(name);
-  if (localStorage.getItem(key) && !hasNewEdits) return;
+export async function discardEdits(user: string, titles: Y.Map<string>, name: string) {
   await notesOf(user).remove(name);
-  localStorage.setItem(key, 'yes');
+  refresh(user, titles).catch(console.warn); // downloads it again, if the user may still read it
 }
 
-async function request(user: string, method: string, path: string) {
-  const response = await fetch(`${path}?user=${encodeURIComponent(user)}`, {
+export async function keepAsNewNote(
+  user: string,
+  titles: Y.Map<string>,
+  name: string,
+  title: string,
+) {
+  const copy = await notesOf(user).read(name);
+  const kept = `kept-${name.replace('/', '-')}`; // a second click or device adds to the same note
+  if (!copy) return kept;
+
+  const { doc } = notesOf(user).open(kept);
+  Y.applyUpdate(doc, Y.encodeStateAsUpdate(copy));
+  doc.destroy();
+  titles.set(kept, `${title} (kept)`);
+
+  const stored = await notesOf(user).read(kept);
+  if (!stored || !Y.snapshotContainsUpdate(Y.snapshot(stored), Y.encodeStateAsUpdate(copy))) {
+    throw new Error('The new note could not be stored.');
+  }
+  await discardEdits(user, titles, name);
+  return kept;
+}
+
+export async function request(user: string, method: string, path: string, query = {}) {
+  const response = await fetch(`${path}?${new URLSearchParams({ ...query, user })}`, {
     method,
     headers: { authorization: `Bearer ${await getToken()}` },
     cache: 'no-store',

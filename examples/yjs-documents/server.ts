@@ -11,7 +11,7 @@ const server: Server = new Server({
   quiet: true,
   websocketOptions: { maxPayload: 2 * MAX_NOTE_BYTES },
   async onAuthenticate({ token, requestParameters, documentName }) {
-    await authorize(token, requestParameters.get('user'), documentName);
+    await authorize(token, requestParameters, documentName);
   },
   async onLoadDocument({ documentName }) {
     return load(idOf(documentName));

@@ -4,13 +4,14 @@ import { notesOf, refresh } from './notes.ts';
 
 /** The list is a document too, so it can be read and added to offline. */
 export function useTitles(user: string) {
-  const titles = useDocument(notesOf(user), 'list')?.doc.getMap<string>('titles');
+  const list = useDocument(notesOf(user), 'list')?.doc;
+  const titles = list?.getMap<string>('titles');
   const [entries, setEntries] = useState<[name: string, title: string][]>([]);
 
   useEffect(() => {
-    if (!titles) return;
+    if (!list || !titles) return;
     const show = () => setEntries([...titles].sort(([, a], [, b]) => a.localeCompare(b)));
-    titles.observe(show);
+    list.on('update', show);
     show();
 
     const poll = () => refresh(user, titles).catch(console.warn); // offline, the last list stays
@@ -19,12 +20,12 @@ export function useTitles(user: string) {
     void poll();
 
     return () => {
-      titles.unobserve(show);
+      list.off('update', show);
       setEntries([]); // or the next user would see them for a moment
       clearInterval(timer);
       removeEventListener('online', poll);
     };
-  }, [user, titles]);
+  }, [user, list, titles]);
 
   return { titles, entries: titles ? entries : [] };
 }

@@ -14,7 +14,7 @@ setPersistence({ provider: null, bindState: () => undefined, writeState: async (
 const sockets = new WebSocketServer({ noServer: true, maxPayload: 2 * MAX_NOTE_BYTES });
 const app = createApp((documentName) => {
   for (const socket of docs.get(documentName)?.conns.keys() ?? [])
-    (socket as WebSocket).close(4410);
+    (socket as WebSocket).close(4410, 'deleted');
 });
 
 async function admit({ url = '', headers }: IncomingMessage) {
@@ -25,7 +25,7 @@ async function admit({ url = '', headers }: IncomingMessage) {
   const documentName = `${owner}/${decodeURIComponent(name)}`;
 
   const { token } = parseCookie(headers.cookie ?? '');
-  await authorize(token, searchParams.get('user'), documentName);
+  await authorize(token, searchParams, documentName);
   return { documentName, state: await load(idOf(documentName)) };
 }
 
@@ -47,11 +47,14 @@ const server = app.listen(port, host, (error) => {
 
 server.on('upgrade', async (request, socket, head) => {
   socket.on('error', console.error);
-  const admission = await admit(request).catch(console.error);
+  const admission = await admit(request).catch((error: Error & { reason?: string }) => error);
 
   sockets.handleUpgrade(request, socket, head, (connection) => {
     connection.on('error', console.error);
-    if (!admission) return connection.close(4403);
+    if (admission instanceof Error) {
+      console.error(admission);
+      return connection.close(4403, admission.reason);
+    }
 
     const guard = (act: () => void) => {
       try {

@@ -10,8 +10,8 @@ import { freePort } from '../../../test-support/programs/free-port.mjs';
 /** Runs a printed server in a folder of its own. */
 export class Deployment {
   readonly origin: string;
-  readonly #folder: string;
-  readonly #file: string;
+  readonly folder: string;
+  #file: string;
   #stop = async (_signal: NodeJS.Signals): Promise<unknown> => undefined;
 
   static async start(file = 'server.ts'): Promise<Deployment> {
@@ -22,14 +22,14 @@ export class Deployment {
   }
 
   private constructor(file: string, folder: string, port: number) {
-    this.#file = path.join(import.meta.dirname, '..', file);
-    this.#folder = folder;
+    this.#file = path.resolve(import.meta.dirname, '..', file);
+    this.folder = folder;
     this.origin = `http://127.0.0.1:${port}`;
   }
 
   async resume(): Promise<void> {
     const child = spawn(process.execPath, [this.#file], {
-      cwd: this.#folder,
+      cwd: this.folder,
       env: { ...process.env, HOST: '127.0.0.1', PORT: new URL(this.origin).port },
       stdio: ['ignore', 'pipe', 'ignore'],
     });
@@ -47,15 +47,26 @@ export class Deployment {
     await this.#stop(signal);
   }
 
+  async restartAs(file: string): Promise<void> {
+    await this.stop();
+    this.#file = path.resolve(import.meta.dirname, '..', file);
+    await this.resume();
+  }
+
+  endSessions(): void {
+    using db = new DatabaseSync(path.join(this.folder, 'sessions.sqlite'));
+    db.exec('DELETE FROM sessions');
+  }
+
   async publish(files: Record<string, string>): Promise<void> {
-    await mkdir(path.join(this.#folder, 'dist'));
+    await mkdir(path.join(this.folder, 'dist'));
     for (const [name, text] of Object.entries(files)) {
-      await writeFile(path.join(this.#folder, 'dist', name), text);
+      await writeFile(path.join(this.folder, 'dist', name), text);
     }
   }
 
   openDatabase(): DatabaseSync {
-    return new DatabaseSync(path.join(this.#folder, 'notes.sqlite'), { timeout: 5000 });
+    return new DatabaseSync(path.join(this.folder, 'notes.sqlite'), { timeout: 5000 });
   }
 
   /** Returns a note as the database has it. */
@@ -84,6 +95,6 @@ export class Deployment {
 
   async close(): Promise<void> {
     await this.stop();
-    await rm(this.#folder, { recursive: true, force: true });
+    await rm(this.folder, { recursive: true, force: true });
   }
 }

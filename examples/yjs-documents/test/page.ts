@@ -31,7 +31,34 @@ function isAdmitted(user: string, name: string) {
   return promise.finally(() => provider.destroy());
 }
 
-Object.assign(globalThis, { app: { importOldCopies, isAdmitted, notesOf, writeOldCopy } });
+/** Adds a note without content, as the app did before it marked new ones. */
+function listNote(name: string) {
+  const { doc } = notesOf('Ada').open('list');
+  doc.getMap('titles').set(name, name);
+  doc.destroy();
+}
+
+/** Edits a note as a later release would, or leaves what two deletions in a list merge into. */
+async function addUnknown(name: string) {
+  const { doc } = notesOf('Ada').open(name);
+  const content = doc.getXmlFragment('default');
+  while (!String(content).includes('Milk')) await new Promise((done) => doc.once('update', done));
+
+  const paragraph = content.get(0) as Y.XmlElement;
+  const text = paragraph.get(0) as Y.XmlText;
+  doc.transact(() => {
+    if (name === 'block') paragraph.push([new Y.XmlElement('future')]);
+    if (name === 'mark') text.format(0, 2, { future: {} });
+    if (name === 'attribute') paragraph.setAttribute('future', 'yes');
+    if (name === 'invalid') content.push([new Y.XmlElement('bulletList')]);
+    text.insert(4, '!');
+  });
+  doc.destroy();
+}
+
+Object.assign(globalThis, {
+  app: { addUnknown, importOldCopies, isAdmitted, listNote, notesOf, writeOldCopy },
+});
 
 const main = document.querySelector('main') as HTMLElement;
 if (main.hasChildNodes()) {

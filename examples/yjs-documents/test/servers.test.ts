@@ -20,15 +20,15 @@ describe.each(['server.ts', 'y-websocket-server.ts'])('%s', (file) => {
   async function logIn(user: string) {
     const response = await fetch(`${server.origin}/sessions/${user}`, { method: 'POST' });
     const { token } = await response.json();
-    const call = (method: string, path = '') =>
-      fetch(`${server.origin}/api/notes${path}?user=${user}`, {
+    const call = (method: string, name = '') =>
+      fetch(`${server.origin}/api/notes?user=${user}&name=${name}`, {
         method,
         headers: { authorization: `Bearer ${token}` },
       });
 
     return {
       list: async () => (await call('GET')).json(),
-      remove: (name: string) => call('DELETE', `/${name}`),
+      remove: (name: string) => call('DELETE', name),
       connect: (name: string, options = {}) => connect({ user, token, name, ...options }),
     };
   }
@@ -136,6 +136,8 @@ describe.each(['server.ts', 'y-websocket-server.ts'])('%s', (file) => {
     await until(note, 'refused');
     await until(cy.connect('groceries', { doc: note.doc }), 'refused');
     expect(await cy.list()).toEqual({ versions: {}, deleted: ['groceries'] });
+    await cy.remove('..');
+    expect((await cy.list()).deleted).toContain('..');
   });
 
   it('limits the size of a note, which can still shrink', async () => {

@@ -66,6 +66,9 @@ async function bundle(modules: Record<string, string>): Promise<string> {
             path,
             namespace: 'guide',
           }));
+          plugin.onResolve({ filter: /keep-open/ }, () => ({
+            path: `${resolveDir}/../keep-open.ts`,
+          }));
           plugin.onLoad({ filter: /./, namespace: 'guide' }, ({ path }) => ({
             contents: modules[path],
             resolveDir,
@@ -107,7 +110,13 @@ it.each(Object.entries(FRAMEWORKS))('%s follows a document on y-websocket', asyn
   await logIn('Bob');
   await tab.goto(url);
   await poll(status).toBe('refused');
-  await tab.evaluate(() => doc.getText().insert(0, 'Milk'));
+  expect(await editors()).toBe(0);
+  await tab.evaluate(() => {
+    const { doc } = notes.open('first');
+    doc.getText().insert(0, 'Milk');
+    doc.destroy();
+  });
+  await poll(editors).toBe(1);
   const { token } = await logIn('Ada');
   await poll(status).toBe('synced');
   expect(server.stored('Ada', 'first').getText().toString()).toBe('Milk');
@@ -116,14 +125,16 @@ it.each(Object.entries(FRAMEWORKS))('%s follows a document on y-websocket', asyn
   await fetch(`${url}/api/notes/was%20deleted%3F?user=Ada`, { method: 'DELETE', headers });
   await tab.evaluate(() => show('was deleted?'));
   await poll(status).toBe('refused');
-  expect(await tab.evaluate(() => [doc.isDestroyed, doc.getText().toString()])).toEqual([
-    false,
-    '',
-  ]);
-  await tab.evaluate(() => notes.remove('was deleted?'));
-  await poll(editors).toBe(0);
+  expect([await editors(), await tab.evaluate(() => doc.isDestroyed)]).toEqual([0, true]);
+  const refusal = await tab.evaluate(() => notes.getSnapshot().refusalOf('was deleted?'));
+  expect(refusal).toEqual({ kind: 'denied', reason: 'deleted', closeCode: 4403 });
 
   await tab.evaluate(() => show('first'));
+  await poll(editors).toBe(1);
+  await tab.evaluate(() => notes.remove('first'));
+  await poll(status).toBe('not-downloaded');
+  expect(await editors()).toBe(0);
+  await tab.evaluate(() => notes.keepOffline({ first: 1 }));
   await poll(editors).toBe(1);
   await tab.evaluate(() => notes.forget());
   await poll(editors).toBe(0);
