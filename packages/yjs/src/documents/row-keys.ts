@@ -30,8 +30,10 @@ export function versionKey(name: string, generation: number, schemaVersion: numb
 export const generationOf = (key: RowKey): number => Number(key[1]);
 export const schemaVersionOf = (key: RowKey): number => key[3] ?? 0;
 
-/** When the row was written, in Unix milliseconds. */
-export const timeOf = (key: RowKey): number => Number.parseInt(key[2].slice(0, TIME_DIGITS), 36);
+/** The same row, in another generation. */
+export function inGeneration([name, , id, schemaVersion]: RowKey, generation: number): RowKey {
+  return schemaVersion ? [name, [generation], id, schemaVersion] : [name, generation, id];
+}
 
 /** A row with any other key belongs to no document, and must not keep the others from syncing. */
 export const isRowKey = (key: IDBValidKey): key is RowKey => Array.isArray(key) && isString(key[0]);

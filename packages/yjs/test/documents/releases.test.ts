@@ -1,6 +1,5 @@
 // Tabs of two releases, with different numbers as their `schemaVersion`, on one disk.
-import { describe, expect, it, vi } from 'vitest';
-import { timeOf } from '../../src/documents/row-keys.ts';
+import { describe, expect, it } from 'vitest';
 import { setPhoto } from './helpers.ts';
 import { type Page, SimulatedBrowser, textOf } from './simulated-browser.ts';
 import type { Kind } from './simulated-server.ts';
@@ -54,6 +53,7 @@ describe.each([
     const { sim, server, old, oldDocument, page, document, read } = await deploy(kind, from);
     old.write(oldDocument, 'typed ');
     await sim.runUntil(() => server.text('a') === 'old typed ', { withinMs: 11_000 });
+    await sim.runUntil(() => old.snapshot.notUploaded.length === 0, { withinMs: 11_000 });
 
     // This makes the new leader replace its rows with the whole document.
     for (const bytes of [70_000, 80_000, 90_000]) {
@@ -63,25 +63,6 @@ describe.each([
     page.write(document, 'callout');
     await sim.run(2000);
     expect([await read(old), await read(page)]).toEqual(['old typed ', 'old typed callout']);
-  });
-
-  it('Y88a: an old copy goes once it has not been written for 30 days', async () => {
-    const { browser, sim, old, page, document, read } = await deploy(kind, from);
-    browser.end(old);
-    // An id never goes back, so it can be ahead of this test's clock.
-    const { now } = Date;
-    const aheadMs = timeOf(browser.disk.rows('copies')[0].key) - now() + 31 * 24 * 3_600_000;
-    vi.spyOn(Date, 'now').mockImplementation(() => now() + aheadMs);
-    for (const bytes of [70_000, 80_000, 90_000]) {
-      setPhoto(page, document, bytes);
-      await sim.run(2000);
-    }
-
-    browser.goOffline();
-    browser.release = from;
-    const [rolledBack] = await browser.addReady(1);
-    expect([await read(rolledBack), await read(page)]).toEqual([undefined, 'old ']);
-    expect(rolledBack.snapshot.notDownloaded).toEqual(['a']);
   });
 
   it('Y88b: after a rollback, old code uploads what new code has left', async () => {

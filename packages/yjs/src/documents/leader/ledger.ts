@@ -1,6 +1,6 @@
 import { type Edits, editsIn } from '../../base/edits.ts';
 import { mergeUpdates } from '../../base/update.ts';
-import { newRowKey, type RowKey, schemaVersionOf, timeOf } from '../row-keys.ts';
+import { inGeneration, type RowKey, schemaVersionOf } from '../row-keys.ts';
 import { damaged, failedTo } from '../storage-errors.ts';
 import type { DocumentStore, Row, Version } from '../store.ts';
 import type { Receipt } from './receipt.ts';
@@ -101,11 +101,15 @@ export class Ledger {
     if (this.#ownEdits.length > MAX_ROWS) this.#mergeEdits();
   }
 
-  /** Drops the withheld edits that are no longer among `keys`, as their own release uploads them. */
-  keepWithheld(keys: readonly RowKey[]): void {
-    if (this.withheld.size === 0) return;
+  /** Drops the edits that a newer release has uploaded, given the keys of those on the disk. */
+  dropUploaded(keys: readonly RowKey[], { isRefused }: { isRefused: boolean }): void {
+    if (this.withheld.size === 0 && !isRefused) return;
     const ids = new Set(keys.map(([, , id]) => id));
     for (const id of this.withheld.keys()) if (!ids.has(id)) this.withheld.delete(id);
+
+    // A row is also missing if its tab has failed to write it, so only its copy is proof.
+    const isMissing = [...this.#edits.keys()].some((id) => !ids.has(id));
+    if (isRefused && isMissing) void this.load({ isFirst: false });
   }
 
   admitWithheld(): void {
@@ -134,12 +138,8 @@ export class Ledger {
       if (!receipt.has(content)) continue;
       this.#edits.delete(id);
       this.#changes.obsolete.push(key);
-      if (!this.#isOlder(key)) {
-        this.#changes.copies.push(update);
-        continue;
-      }
-      const movedKey = newRowKey(key[0], this.generation, schemaVersionOf(key));
-      this.#changes.moved.push({ key: movedKey, update });
+      if (!this.#isOlder(key)) this.#changes.copies.push(update);
+      else this.#changes.moved.push({ key: inGeneration(key, this.generation), update });
     }
   }
 
@@ -240,25 +240,14 @@ export class Ledger {
     return schemaVersionOf(key) < this.#options.store.schemaVersion;
   }
 
-  /**
-   * The copies that the whole document can replace. An older release keeps all of its own, which
-   * one of its tabs may be adding to, until it has long stopped writing.
-   */
-  get #replaceable(): RowKey[] {
-    const all = [...this.#copies.values()].map(({ key }) => key);
-    const older = [...all, ...[...this.#edits.values()].map(({ key }) => key)].filter((key) =>
-      this.#isOlder(key),
-    );
-    const isAbandoned = older.every((key) => timeOf(key) < Date.now() - ABANDONED_MS);
-    return isAbandoned && this.#changes.moved.length === 0
-      ? all
-      : all.filter((key) => !this.#isOlder(key));
+  /** An older release keeps its copies, which its tabs may be adding to, or need after a rollback. */
+  get #ownCopies(): { key: RowKey; bytes: number }[] {
+    return [...this.#copies.values()].filter(({ key }) => !this.#isOlder(key));
   }
 
   /** Rows keep deleted content, so a value that is replaced again and again would fill the disk. */
   #isBloated(added: Uint8Array[]): boolean {
-    const own = [...this.#copies.values()].filter(({ key }) => !this.#isOlder(key));
-    const sizes = own.map(({ bytes }) => bytes);
+    const sizes = this.#ownCopies.map(({ bytes }) => bytes);
     const total = [...sizes, ...added.map(({ length }) => length)].reduce(
       (sum, size) => sum + size,
       0,
@@ -276,6 +265,8 @@ export class Ledger {
 
       const obsolete = this.#obsoleteIds;
       for (const row of copies) if (!this.#copies.has(row.key[2])) this.#readCopy(row);
+      const waiting = new Set(edits.map(({ key }) => key[2]));
+      for (const { key } of copies) if (!waiting.has(key[2])) this.#edits.delete(key[2]);
       const isNew = ({ key }: Row): boolean => !this.#edits.has(key[2]) && !obsolete.has(key[2]);
       for (const row of edits) if (isNew(row)) this.#readEdit(row);
       for (const row of newerEdits) if (isNew(row)) this.withheld.set(row.key[2], row);
@@ -356,7 +347,7 @@ export class Ledger {
     const { copies, merged, obsolete, moved } = changes;
     const hasChanges = copies.length + obsolete.length > 0 || version !== this.storedVersion;
     if (this.#isClosed || !hasChanges) return;
-    const replaced = this.#isBloated(copies) ? this.#replaceable : [];
+    const replaced = this.#isBloated(copies) ? this.#ownCopies.map(({ key }) => key) : [];
     this.#changes = noChanges();
     this.#writing = changes;
 
@@ -365,8 +356,6 @@ export class Ledger {
     try {
       await this.#put('copies', update ? [...moved, { key, update }] : moved);
       await this.#put('edits', merged);
-      const isTakingOver = replaced.some((each) => this.#isOlder(each)) && !this.#isDiscarded;
-      if (isTakingOver) await store.forgetOlderVersions(name, generation);
       // This waits for the rows that replace these. If a page closes in the middle of one
       // transaction with both, WebKit applies only the deletions.
       await Promise.all([this.#delete('copies', replaced), this.#delete('edits', obsolete)]);
@@ -380,9 +369,6 @@ export class Ledger {
 
       for (const [, , id] of replaced) this.#copies.delete(id);
       if (update) this.#copies.set(key[2], { key, bytes: update.length });
-      for (const row of moved.filter((each) => this.#isOlder(each.key))) {
-        this.#copies.set(row.key[2], { key: row.key, bytes: row.update.length });
-      }
       this.isStored = true;
       this.storedVersion = version;
       this.#writeError = undefined;
@@ -430,6 +416,4 @@ const MAX_ROWS = 200;
 /** A row is merged again once the later ones are this many times as large. */
 const MERGE_RATIO = 8;
 const EMPTY_UPDATE = Uint8Array.of(0, 0);
-/** No tab stays open for this long, and no deploy is rolled back so late. */
-const ABANDONED_MS = 30 * 24 * 60 * 60 * 1000;
 const MIN_BLOAT_BYTES = 2 ** 16;

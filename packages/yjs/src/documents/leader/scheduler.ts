@@ -168,8 +168,9 @@ export class Scheduler {
     }
 
     this.#backlog.setDownloads(outdated);
-    for (const { name, ledger } of this.#sessions.values())
-      ledger.keepWithheld(edits.get(name) ?? []);
+    for (const { name, ledger } of this.#sessions.values()) {
+      ledger.dropUploaded(edits.get(name) ?? [], { isRefused: this.#backlog.isRefused(name) });
+    }
     const reloads: Promise<void>[] = [];
     for (const [name, keys] of edits) {
       const session = this.#sessions.get(name);
