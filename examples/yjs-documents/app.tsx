@@ -25,7 +25,7 @@ export function App({ user }: { user: string }) {
     if (titles) select(createNote(user, titles, String(form.get('title')).trim() || 'Untitled'));
   }
 
-  if (status === 'forgotten') return <a href="/">Log in again</a>;
+  if (status === 'forgotten') return null;
   return (
     <>
       <p role="status">{notUploaded.length > 0 && 'Some edits are not uploaded yet.'}</p>

@@ -23,12 +23,11 @@ export function Delete({
   return (
     <>
       <button type="button" aria-label={`Delete ${title}`} onClick={() => setStep('asking')}>
-        Delete
+        {step === 'waiting' ? 'Deleting…' : 'Delete'}
       </button>
-      {step !== 'closed' && (
+      {(step === 'asking' || step === 'failed') && (
         <Confirm action="Delete" onConfirm={remove} onCancel={() => setStep('closed')}>
           <p>Delete “{title}” on all your devices?</p>
-          <p role="status">{step === 'waiting' && 'Deleting…'}</p>
           <p role="alert">{step === 'failed' && 'Cannot delete the note now.'}</p>
         </Confirm>
       )}

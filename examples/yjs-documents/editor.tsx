@@ -62,5 +62,5 @@ export function Editor({ note, user, isReadOnly = false }: Props) {
   }, [note, user, isReadOnly]);
 
   if (editor !== 'outdated') return <EditorContent editor={editor} />;
-  return <p role="alert">This note needs a newer version of the app. Reload the page.</p>;
+  return <p role="alert">This note needs a newer version of the app. Try to reload.</p>;
 }

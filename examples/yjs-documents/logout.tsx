@@ -1,11 +1,13 @@
 import { DoyenError } from '@doyen/react';
-import { useEffect, useState } from 'react';
+import { useEffect, useState, useSyncExternalStore } from 'react';
 import { Confirm } from './confirm.tsx';
 import { endSession } from './login.ts';
 import { notesOf } from './notes.ts';
 
 export function Logout({ user }: { user: string }) {
   const [step, setStep] = useState<'idle' | 'waiting' | 'asking' | 'failed'>('idle');
+  const { subscribe, getSnapshot, getServerSnapshot } = notesOf(user);
+  const { status } = useSyncExternalStore(subscribe, getSnapshot, getServerSnapshot);
 
   async function logOut(discardEdits: boolean) {
     setStep('waiting');
@@ -29,9 +31,10 @@ export function Logout({ user }: { user: string }) {
     });
   }, [user, step]);
 
+  if (status === 'forgotten' && step === 'idle') return <a href="/">Log in again</a>;
   return (
     <header>
-      <p role="status">{step === 'waiting' ? 'Logging out…' : `Logged in as ${user}`}</p>
+      <p role="status">{step === 'waiting' ? 'Logging out…' : `${user}’s notes`}</p>
       <p role="alert">
         {step === 'failed' && 'You are still logged in. Go online, and try again.'}
       </p>

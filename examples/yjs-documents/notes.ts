@@ -62,27 +62,20 @@ export async function discardEdits(user: string, titles: Y.Map<string>, name: st
   refresh(user, titles).catch(console.warn); // downloads it again, if the user may still read it
 }
 
-export async function keepAsNewNote(
-  user: string,
-  titles: Y.Map<string>,
-  name: string,
-  title: string,
-) {
-  const copy = await notesOf(user).read(name);
-  const kept = `kept-${name.replace('/', '-')}`; // a second click or device adds to the same note
-  if (!copy) return kept;
+/** Copies a note to a new name, and rejects unless that is stored. */
+export async function copyNote(user: string, from: string, to: string) {
+  const notes = notesOf(user);
+  const original = await notes.read(from);
+  if (!original) throw new Error('The note has no copy.');
 
-  const { doc } = notesOf(user).open(kept);
-  Y.applyUpdate(doc, Y.encodeStateAsUpdate(copy));
+  const content = Y.encodeStateAsUpdate(original);
+  const { doc } = notes.open(to);
+  Y.applyUpdate(doc, content);
   doc.destroy();
-  titles.set(kept, `${title} (kept)`);
 
-  const stored = await notesOf(user).read(kept);
-  if (!stored || !Y.snapshotContainsUpdate(Y.snapshot(stored), Y.encodeStateAsUpdate(copy))) {
-    throw new Error('The new note could not be stored.');
-  }
-  await discardEdits(user, titles, name);
-  return kept;
+  const copy = await notes.read(to);
+  const isStored = copy && Y.snapshotContainsUpdate(Y.snapshot(copy), content);
+  if (!isStored) throw new Error('The new note could not be stored.');
 }
 
 export async function request(user: string, method: string, path: string, query = {}) {

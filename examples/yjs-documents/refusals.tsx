@@ -3,7 +3,7 @@ import { useEffect, useState } from 'react';
 import type * as Y from 'yjs';
 import { Confirm } from './confirm.tsx';
 import { logIn } from './login.ts';
-import { discardEdits, keepAsNewNote, notesOf } from './notes.ts';
+import { copyNote, discardEdits, notesOf } from './notes.ts';
 import { textOf } from './texts.ts';
 
 interface Props {
@@ -53,6 +53,7 @@ function StrandedEdits({ user, titles, name, onKeep }: Props & { name: string })
   const [firstWords, setFirstWords] = useState('');
   const [isAsking, setAsking] = useState(false);
   const [hasFailed, setHasFailed] = useState(false);
+  const [newName] = useState(() => crypto.randomUUID()); // a second click makes no second note
   const fail = () => setHasFailed(true);
 
   // The title of a deleted note is gone from the list.
@@ -62,7 +63,13 @@ function StrandedEdits({ user, titles, name, onKeep }: Props & { name: string })
   }, [user, name]);
   const title = titles.get(name) ?? (/.{1,40}/u.exec(firstWords.trim())?.[0] || 'Untitled');
 
-  const keep = () => keepAsNewNote(user, titles, name, title).then(onKeep, fail);
+  async function keep() {
+    await copyNote(user, name, newName);
+    titles.set(newName, `${title} (kept)`);
+    onKeep(newName);
+    await discardEdits(user, titles, name);
+  }
+
   function discard() {
     setAsking(false);
     discardEdits(user, titles, name).catch(fail);
@@ -72,9 +79,9 @@ function StrandedEdits({ user, titles, name, onKeep }: Props & { name: string })
     <section>
       <p>
         “{title}” {titles.has(name) ? 'cannot be edited' : 'is gone'}, so your last edits are only
-        on this device. {hasFailed && 'Its storage has failed.'}
+        on this device. {hasFailed && 'That has failed. Try again.'}
       </p>
-      <button type="button" onClick={keep}>
+      <button type="button" onClick={() => keep().catch(fail)}>
         Keep as a new note
       </button>
       <button type="button" onClick={() => setAsking(true)}>

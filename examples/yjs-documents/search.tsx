@@ -27,7 +27,7 @@ export function Search({ user, entries, children: row }: Props) {
     const all = await update();
     if (!all) return;
     const parts = entries.map(
-      ([name, title]) => `# ${title}\n\n${all.get(name)?.text ?? '(Not on this device)'}\n\n`,
+      ([name, title]) => `# ${title}\n\n${all.get(name)?.text ?? '(Not available here)'}\n\n`,
     );
     const href = URL.createObjectURL(new Blob(parts));
     Object.assign(document.createElement('a'), { href, download: 'notes.txt' }).click();

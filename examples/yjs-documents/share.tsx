@@ -35,7 +35,7 @@ export function ShareForm({ user, name, title }: { user: string; name: string; t
   const [result, submit] = useActionState(async (_: string, form: FormData) => {
     const query = { name, title, guest: String(form.get('guest')).trim(), role: form.get('role') };
     const saved = request(user, 'PUT', '/api/shares', query);
-    return saved.then(() => 'Saved.').catch(() => 'Cannot share the note now.');
+    return saved.then(() => 'Saved.').catch(() => 'Not saved. Check the name and the connection.');
   }, '');
 
   return (

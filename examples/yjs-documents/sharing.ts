@@ -13,10 +13,11 @@ const sharesOf = db.prepare(`SELECT owner || '/' || name AS name, title, role, v
 export const roleOf = (user: string, id: NoteId) =>
   user === id[0] ? 'editor' : find.get(user, ...id)?.['role'];
 
-/** Any other role than these two ends the share. Returns false if there is no such note. */
+/** Any other role than these two ends the share. Returns false if there is no such note or share. */
 export function share(id: NoteId, { guest, title, role }: Record<string, unknown>) {
   const granted = role === 'editor' || role === 'viewer' ? role : null;
   const user = encodeURIComponent(String(guest).slice(0, 200));
+  if (!granted && !find.get(user, ...id)) return false;
   return write.run(user, String(title).slice(0, 200), granted, ...id).changes > 0;
 }
 

@@ -21,6 +21,6 @@ export async function readTexts(user: string, known?: Texts): Promise<Texts> {
 
 export function textOf(node: Y.XmlFragment | Y.XmlText | Y.XmlHook): string {
   if (node instanceof Y.XmlFragment) return node.toArray().map(textOf).join('\n');
-  const runs: { insert: string }[] = node instanceof Y.XmlText ? node.toDelta() : [];
-  return runs.map(({ insert }) => insert).join('');
+  const runs: { insert: Y.XmlText | string }[] = node instanceof Y.XmlText ? node.toDelta() : [];
+  return runs.map(({ insert }) => (typeof insert === 'string' ? insert : textOf(insert))).join('');
 }

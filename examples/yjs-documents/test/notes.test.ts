@@ -139,7 +139,7 @@ it('asks before a logout discards edits, and then logs out every tab', async () 
   expect(await copiesOf(first, 'Ada')).toHaveLength(1);
 
   await click(first, 'Discard edits and log out');
-  await poll(() => second.textContent('main')).toContain('Log in again');
+  await poll(() => second.textContent('main')).toBe('Log in again');
   await poll(() => copiesOf(second, 'Ada')).toEqual([]);
   await poll(() => alertsOf(first)).toContain('You are still logged in.');
 
@@ -171,7 +171,7 @@ it('keeps the edits of an expired login, and withdraws its question once they ar
   await click(tab, 'Log in again');
   await poll(() => server.textsOf('Ada')).toEqual(['Milk, eggs']);
   await poll(() => alertsOf(tab)).toBe('');
-  await poll(() => other.textContent('header')).toBe('Logged in as AdaLog out');
+  await poll(() => other.textContent('header')).toBe('Ada’s notesLog out');
 });
 
 it('deletes nothing on a double click, and fits a phone with any title', async () => {
@@ -187,7 +187,7 @@ it('deletes nothing on a double click, and fits a phone with any title', async (
   await tab
     .getByRole('button', { name: 'Delete', exact: true })
     .dispatchEvent('click', { detail: 2 });
-  expect(await tab.textContent('dialog')).not.toContain('Deleting…');
+  expect(await tab.textContent('main > ul')).not.toContain('Deleting…');
   await tab.keyboard.press('Escape');
   await tab.waitForSelector('[aria-label="Delete Untitled"]:focus');
   expect(await rowsOf(tab)).toEqual(rows);
@@ -218,7 +218,7 @@ it('searches and exports closed notes offline, and opens none that has not arriv
   const [download] = await Promise.all([tab.waitForEvent('download'), click(tab, 'Export')]);
   const lines = (await readFile(await download.path(), 'utf8')).split('\n').filter(Boolean);
   expect(lines.join('|')).toBe(
-    '# Empty|# Groceries|Milk and eggs|# Ideas|Fly|# Plans|(Not on this device)',
+    '# Empty|# Groceries|Milk and eggs|# Ideas|Fly|# Plans|(Not available here)',
   );
 });
 

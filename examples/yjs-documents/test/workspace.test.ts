@@ -10,6 +10,7 @@ import {
   alertsOf,
   bundle,
   click,
+  deleteNote,
   NotesApp,
   poll,
   refresh,
@@ -116,7 +117,7 @@ it("shares a note, takes no edit from a viewer, and offers a former editor's edi
   expect(notes.server.textsOf('Ada')).toEqual(['Milk!?']);
 });
 
-it('restores a note on every device, and keeps an edit that was not uploaded', async () => {
+it('restores a note on every device, with an edit that was not uploaded, and after its deletion', async () => {
   const notes = await NotesApp.start(await bundle('../main.tsx'));
   const { server } = notes;
   const tab = await notes.logIn('Ada');
@@ -132,8 +133,18 @@ it('restores a note on every device, and keeps an edit that was not uploaded', a
   await tab.keyboard.type('Oat ');
   const { name } = db.prepare("SELECT name FROM notes WHERE name != 'list'").get();
   const command = [path.join(APP, 'restore.ts'), 'backup.sqlite', 'Ada', name];
-  await promisify(execFile)(process.execPath, command, { cwd: server.folder });
-  await server.resume();
+  const restore = async () => {
+    await promisify(execFile)(process.execPath, command, { cwd: server.folder });
+    await server.resume();
+  };
+  await restore();
   await poll(() => textOf(tab)).toBe('Oat Milk');
   await poll(() => server.textsOf('Ada')).toEqual(['Oat Milk']);
+
+  await deleteNote(tab, 'Groceries');
+  await poll(() => rowsOf(tab)).toEqual([]);
+  await server.stop();
+  await restore();
+  await click(tab, 'Groceries');
+  await poll(() => textOf(tab)).toBe('Milk');
 });
