@@ -116,7 +116,8 @@ export async function deleteNote(tab: Page, title: string) {
 /** Makes the tab ask for the list now, instead of within 30 s. */
 export const refresh = (tab: Page) => tab.evaluate(() => dispatchEvent(new Event('online')));
 
-export const poll = <Value>(read: () => Value) => expect.poll(read, PATIENTLY);
+export const poll = <Value>(read: () => Value): ReturnType<typeof expect.poll<Value>> =>
+  expect.poll(read, PATIENTLY);
 export const rowsOf = (tab: Page) =>
   tab.$$eval('main > ul > li', (rows) =>
     rows.map(({ children: [a, b] }) => `${a.textContent}: ${b.textContent}`),

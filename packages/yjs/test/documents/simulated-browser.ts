@@ -232,7 +232,10 @@ export class SimulatedBrowser {
     // A simulation has one cluster, so the others share the platform of the page's timers.
     const node =
       page.schemaVersion > 0
-        ? createTabsNode({ cluster: `v${page.schemaVersion}`, id }, this.sim.node(tab).engine.platform)
+        ? createTabsNode(
+            { cluster: `v${page.schemaVersion}`, id },
+            this.sim.node(tab).engine.platform,
+          )
         : this.sim.add(id);
     page.node = node;
     ownAs(tab, node);
