@@ -132,8 +132,7 @@ it('asks before a logout discards edits, and then logs out every tab', async () 
   await addNote(first, 'Groceries', 'Milk');
   await click(second, 'Groceries');
 
-  await click(first, 'Log out');
-  await poll(() => first.textContent('header')).toContain('Logging out…');
+  await Promise.all([first.getByText('Logging out…').waitFor(), click(first, 'Log out')]);
   await poll(() => first.textContent('header')).toContain('Some edits could not be uploaded.');
   expect(await textOf(second)).toBe('Milk');
   expect(await copiesOf(first, 'Ada')).toHaveLength(1);
