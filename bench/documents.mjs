@@ -1,7 +1,7 @@
 // One notes app runs on `sharedDocuments()`, and on a socket per tab with y-indexeddb, each as a
 // script of its own. They take turns in Chromium, with a profile on disk. The Hocuspocus server
 // runs in this process, on loopback. CPU times cover only the browser, with all of its processes.
-import { printIdle, printLateEdits, printUse } from './documents/four-tabs.mjs';
+import { printIdle, printLateEdits, printOneTab, printUse } from './documents/four-tabs.mjs';
 import { printLibraries } from './documents/libraries.mjs';
 import { printDocumentsSizes } from './tabs/bundles.mjs';
 import { openSite } from './tabs/site.mjs';
@@ -20,9 +20,10 @@ export async function run({ isSmoke, isSmall }) {
   };
   try {
     await printUse({ site, runs, keystrokes });
+    await printOneTab({ site, runs, keystrokes });
     await printIdle({ site, idleMs });
     await printLateEdits({ site, runs, limitMs });
-    await printLibraries({ site, counts });
+    await printLibraries({ site, counts, idleMs });
     await printDocumentsSizes();
   } finally {
     await site.close();

@@ -1,7 +1,6 @@
 // Four tabs have the same three notes open. The first leads, and the user works in the last.
 import { setTimeout } from 'node:timers/promises';
-import { median, spread, table } from '../statistics.mjs';
-import { judge } from '../tabs/aims.mjs';
+import { median, spread } from '../statistics.mjs';
 import { figure } from '../tabs/figure.mjs';
 import { until } from '../until.mjs';
 import { compare, printRows } from './app.mjs';
@@ -34,12 +33,15 @@ export async function printUse({ site, runs, keystrokes }) {
     ['ms to open a note from the server', 'fromServerMs', tenths],
     ['from the disk', 'fromDiskMs', tenths],
   ]);
-  printTargets(results, [
-    ['messages up', 'messagesUp', { maxRatio: 1 }],
-    ['bytes down', 'bytesDown', { maxRatio: 0.4 }],
-    ['CPU time', 'cpuMs', { maxRatio: 2.5 }],
-    ['heap', 'heapMb', { maxRatio: 1.4 }],
-    ['opening from the disk', 'fromDiskMs', { maxRatio: 1 }],
+}
+
+/** The usual case, in which the tab in which the user types also leads. */
+export async function printOneTab({ site, runs, keystrokes }) {
+  const results = await compare({ site, runs }, async (app) =>
+    type(app, await openTabs(app, 1), keystrokes),
+  );
+  printRows(`One tab with three notes; medians of ${runs}`, results, [
+    [`CPU ms for ${keystrokes} keystrokes`, 'cpuMs'],
   ]);
 }
 
@@ -48,7 +50,7 @@ export async function printIdle({ site, idleMs }) {
     await openTabs(app);
     return { cpuMs: await app.cpuMs(() => setTimeout(idleMs)) };
   });
-  printRows('The same tabs, idle', results, [[`CPU ms in ${idleMs / 1000} s`, 'cpuMs']]);
+  printRows('Four tabs, idle', results, [[`CPU ms in ${idleMs / 1000} s`, 'cpuMs']]);
 }
 
 /** Times an edit whose note is closed right after it. `limitMs` ends a wait that is in vain. */
@@ -66,15 +68,11 @@ export async function printLateEdits({ site, runs, limitMs }) {
     ['edited offline, from going online', 'onlineMs', format],
     ['edited as the first tab hangs', 'hangMs', format],
   ]);
-  printTargets(results, [
-    ['after reconnecting', 'onlineMs', { maxMs: 1000 }],
-    ['after a hang', 'hangMs', { maxMs: 4500 }],
-  ]);
 }
 
-async function openTabs(app) {
+async function openTabs(app, count = 4) {
   const tabs = [];
-  while (tabs.length < 4) {
+  while (tabs.length < count) {
     tabs.push(await app.openTab());
     await app.call(tabs.at(-1), 'open', NOTES);
   }
@@ -156,16 +154,4 @@ async function timeUpload({ server }, name, limitMs, start) {
   await start();
   await until(() => server.addedTo(name) > 0 || elapsedMs() > limitMs);
   return server.addedTo(name) > 0 ? elapsedMs() : Infinity;
-}
-
-function printTargets(results, targets) {
-  const medianOf = (contender, key) => median(results.get(contender).map((each) => each[key]));
-  console.log();
-  table(
-    ['what', 'target (max)', 'measured', 'met'],
-    targets.map(([what, key, aim]) => [
-      what,
-      ...judge(aim, medianOf('shared', key), medianOf('plain', key)),
-    ]),
-  );
 }

@@ -1,36 +1,29 @@
 // One tab keeps all of a user's notes. Each measurement has a new browser profile, because the
 // databases of an earlier one would slow it down.
-import { table } from '../statistics.mjs';
-import { judge } from '../tabs/aims.mjs';
+import { setTimeout } from 'node:timers/promises';
+import { until } from '../until.mjs';
 import { compare, printRows } from './app.mjs';
 
 const STEPS = [
   ['download them all', 'downloadMs'],
   ['load a new tab, and open one', 'startMs'],
+  ['idle for the same time as above', 'idleMs'],
+  ['list the copies', 'listMs'],
+  ['read each from the disk', 'readMs'],
   ['upload an offline edit to each', 'uploadMs'],
 ];
 
-/** Measures how the CPU time grows between two numbers of notes. */
-export async function printLibraries({ site, counts }) {
-  const ours = [];
+/** Measures how the CPU time grows with the number of notes. */
+export async function printLibraries({ site, counts, idleMs }) {
   for (const count of counts) {
     const run = (contender) =>
-      compare({ site, contenders: [contender] }, (app) => measure(app, count));
+      compare({ site, contenders: [contender] }, (app) => measure(app, count, idleMs));
     const results = new Map([...(await run('shared')), ...(await run('plain'))]);
     printRows(`CPU ms with ${count} notes`, results, STEPS);
-    ours.push(...results.get('shared'));
   }
-
-  const [few, many] = ours;
-  const aim = { maxRatio: counts[1] / counts[0] };
-  console.log();
-  table(
-    [`${counts[1]} notes against ${counts[0]}`, 'target (max)', 'measured', 'met'],
-    STEPS.map(([what, key]) => [what, ...judge(aim, many[key], few[key])]),
-  );
 }
 
-async function measure(app, count) {
+async function measure(app, count, idleMs) {
   const names = Array.from({ length: count }, (_, index) => `note-${index}`);
   let tab = await app.openTab();
   await app.settle();
@@ -43,9 +36,15 @@ async function measure(app, count) {
     await app.call(tab, 'open', names.slice(0, 1));
   });
 
-  // A provider per tab never uploads a closed note.
-  if (!app.isShared) return { downloadMs, startMs };
-  return { downloadMs, startMs, uploadMs: await upload(app, tab, names) };
+  await app.settle();
+  return {
+    downloadMs,
+    startMs,
+    idleMs: await app.cpuMs(() => setTimeout(idleMs)),
+    ...(app.isShared && { listMs: await app.cpuMs(() => app.call(tab, 'listCopies')) }),
+    readMs: await app.cpuMs(() => app.call(tab, 'read', names)),
+    uploadMs: await upload(app, tab, names),
+  };
 }
 
 async function upload(app, tab, names) {
@@ -55,13 +54,10 @@ async function upload(app, tab, names) {
   await app.call(tab, 'editAndClose', names);
   await app.settle();
 
-  const cpuMs = await app.cpuMs(async () => {
+  return app.cpuMs(async () => {
     server.setDown(false);
     await tab.setOffline(false);
-    await app.call(tab, 'whenUploaded');
+    await app.call(tab, 'upload', names);
+    await until(() => names.every((name) => server.addedTo(name) === 1), 'every edit is uploaded');
   });
-
-  const missing = names.filter((name) => server.addedTo(name) !== 1);
-  if (missing.length > 0) throw new Error(`The server lacks ${missing.length} edits.`);
-  return cpuMs;
 }

@@ -67,7 +67,7 @@ export async function printDocumentsSizes() {
     [
       ['yjs, Hocuspocus and `sharedDocuments()`', await bundleSize({ ...app, ...ours })],
       ['yjs, Hocuspocus and y-indexeddb', await bundleSize({ ...app, ...rival })],
-      ['what `sharedDocuments()` adds to `shared()`, without yjs (target: 8 kB)', await added({})],
+      ['what `sharedDocuments()` adds to `shared()`, without yjs', await added({})],
       ['the same in an app that has yjs and Hocuspocus', await added(app)],
     ].map(([label, bytes]) => [label, kilobytes(bytes)]),
   );

@@ -27,17 +27,28 @@ function openNote(name) {
 }
 
 globalThis.page = {
-  ...notesPage(openNote),
+  ...notesPage(openNote, readNote),
 
-  async download(names) {
-    const waiting = names.values();
-    async function work() {
-      for (const name of waiting) {
-        const note = openNote(name);
-        await note.whenSynced();
-        note.doc.destroy();
-      }
-    }
-    await Promise.all(Array.from({ length: AT_ONCE }, work));
-  },
+  download: (names) => visit(names, (note) => note.whenSynced()),
+
+  /** This app uploads a closed note only by opening it. */
+  upload: (names) => visit(names, (note) => note.whenSynced()),
 };
+
+async function readNote(name) {
+  const doc = new Y.Doc();
+  await new IndexeddbPersistence(`${user}/${name}`, doc).whenSynced;
+  return doc;
+}
+
+async function visit(names, use) {
+  const waiting = names.values();
+  async function work() {
+    for (const name of waiting) {
+      const note = openNote(name);
+      await use(note);
+      note.doc.destroy();
+    }
+  }
+  await Promise.all(Array.from({ length: AT_ONCE }, work));
+}

@@ -33,13 +33,14 @@ function openNote(name) {
 }
 
 globalThis.page = {
-  ...notesPage(openNote),
+  ...notesPage(openNote, notes.read),
 
   async download(names) {
     await notes.keepOffline(Object.fromEntries(names.map((name) => [name, 1])));
     await when(({ notDownloaded }) => notDownloaded.length === 0);
   },
 
-  whenUploaded: () => when(({ notUploaded }) => notUploaded.length === 0),
+  listCopies: () => notes.listCopies(),
+  upload: () => when(({ notUploaded }) => notUploaded.length === 0),
   isLeader: () => signals.some(({ aborted }) => !aborted),
 };

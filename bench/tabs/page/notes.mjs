@@ -7,9 +7,9 @@ const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /**
  * Returns what the two notes apps have in common. `openNote` returns `doc`, `whenLoaded`, and
- * `whenSynced()`, and `doc.destroy()` closes the note.
+ * `whenSynced()`, and `doc.destroy()` closes the note. `readNote` resolves to a stored note's `Y.Doc`.
  */
-export function notesPage(openNote) {
+export function notesPage(openNote, readNote) {
   const opened = new Map();
   const textOf = ({ doc }) => doc.getText('text');
 
@@ -36,6 +36,14 @@ export function notesPage(openNote) {
         textOf(note).insert(0, 'x');
         note.doc.destroy();
         opened.delete(name);
+      }
+    },
+
+    async read(names) {
+      for (const name of names) {
+        const doc = await readNote(name);
+        if (textOf({ doc }).length < NOTE_LENGTH) throw new Error(`The disk lacks ${name}.`);
+        doc.destroy();
       }
     },
 
