@@ -20,7 +20,11 @@ function openNote(name) {
   });
   const synced = new Promise((resolve) => provider.on('synced', resolve));
   provider.attach();
-  doc.once('destroy', () => provider.destroy());
+  doc.once('destroy', () => {
+    provider.destroy();
+    // The server would close a socket that began with the goodbyes of a hundred notes.
+    if (!navigator.onLine) websocketProvider.messageQueue.length = 0;
+  });
 
   const whenLoaded = persistence.whenSynced;
   return { doc, whenLoaded, whenSynced: () => Promise.all([whenLoaded, synced]) };

@@ -22,9 +22,16 @@ export function newRowKey(name: string, generation: number, schemaVersion: numbe
   return schemaVersion > 0 ? [name, [generation], id, schemaVersion] : [name, generation, id];
 }
 
-/** Where a release records the version of a document that it has downloaded. */
-export function versionKey(name: string, generation: number, schemaVersion: number): IDBValidKey {
-  return schemaVersion > 0 ? [name, [generation], '', schemaVersion] : [name, generation];
+/** How a release records the version of a document that it has downloaded. */
+export function versionEntry(
+  name: string,
+  generation: number,
+  schemaVersion: number,
+  version: string | number,
+): { key: IDBValidKey; value: unknown } {
+  if (schemaVersion === 0) return { key: [name, generation], value: version };
+  // In an array, it never equals a version that Doyen 0.5 wants.
+  return { key: [name, [generation], '', schemaVersion], value: [version] };
 }
 
 export const generationOf = (key: RowKey): number => Number(key[1]);

@@ -15,6 +15,7 @@ export class SimulatedDisk {
   /** How many rows have been written or read. */
   rowCount = 0;
   writtenBytes = 0;
+  transactionCount = 0;
   readonly IDBKeyRange = {
     bound: (low, high, _isLowOpen, isHighOpen) => ({
       includes: (key) => compare(key, low) >= 0 && compare(key, high) < (isHighOpen ? 0 : 1),
@@ -104,6 +105,7 @@ export class SimulatedDisk {
 
   #transaction(connection, tables: Map<string, Table>) {
     if (!this.#connections.has(connection)) throw new DOMException('', 'InvalidStateError');
+    this.transactionCount += 1;
     const steps: (() => void)[] = [];
     let isOverQuota = false;
     const request = (run: () => unknown) => {

@@ -17,11 +17,11 @@ export class Catalog {
   }
 
   /** Nothing waits for the listing, which takes seconds with thousands of documents. */
-  onSurvey({ generations, downloaded }: Omit<Survey, 'edits' | 'outdated'>): void {
+  onSurvey({ generations, list }: Survey): void {
     const add = (name: string): void => this.add(name, generations.get(name) ?? 0);
     for (const [name, generation] of generations) this.remove(name, generation);
     // The leader of an older release may have downloaded these.
-    for (const name of downloaded) add(name);
+    for (const name of list?.downloaded ?? []) add(name);
     if (this.#listing === 'running' || this.#listing === 'done') return;
 
     this.#listing = 'running';
@@ -52,6 +52,12 @@ export class Catalog {
     if ((this.#copies.get(name) ?? generation) >= generation) return;
     this.#copies.delete(name);
     this.#names = undefined;
+  }
+
+  /** Returns the document's generation if the disk is known to have nothing of it. */
+  blankGenerationOf(name: string): number | undefined {
+    if (this.#listing !== 'done' || this.#copies.has(name)) return undefined;
+    return this.#removals.get(name) ?? 0;
   }
 
   /** It is the same array until something changes, and `undefined` while the disk is listed. */

@@ -2,6 +2,7 @@ import { DoyenError } from '@doyen/core/internal';
 import type { SharedContext, TopicContext } from '@doyen/core/shared';
 import { reportThrown } from '../../base/guard-listeners.ts';
 import { SWEEP_MS } from '../limits.ts';
+import { ownLeaders } from '../own-leader.ts';
 import type { Batch, Client, LeaderApi, Notice, Request } from '../protocol.ts';
 import type { DocumentStore } from '../store.ts';
 import type { DocumentsFactory } from '../types.ts';
@@ -22,6 +23,7 @@ interface Follower {
   hasSurveyed: boolean;
   /** The JSON of the last progress that it was sent. */
   progress: string;
+  notUploaded: readonly string[];
   copies: readonly string[] | undefined;
   isReportDue: boolean;
 }
@@ -29,7 +31,9 @@ interface Follower {
 /** Serves one user's tabs until `context.signal` aborts. */
 export function lead(context: Context, store: DocumentStore, factory: DocumentsFactory): LeaderApi {
   const leader = new Leader(context, store, factory);
-  return { deliver: (batch) => leader.deliver(batch) };
+  const api: LeaderApi = { deliver: (batch) => leader.deliver(batch) };
+  ownLeaders.set(store, { api, signal: context.signal });
+  return api;
 }
 
 /** Passes the tabs' requests to their documents' sessions, and reports the progress. */
@@ -89,8 +93,8 @@ class Leader {
       }
       follower.handled = sequence;
 
-      // A tab waits for the report on anything but its typing and its cursor.
-      if (requests.some(({ type }) => type !== 'cursor')) follower.isReportDue = true;
+      if (requests.some((request) => needsReport(request, follower))) follower.isReportDue = true;
+      // A tab waits for the report on anything that is not about an open document.
       if (requests.some((request) => !('client' in request))) this.#report();
       else if (follower.isReportDue) this.#scheduleTick();
     });
@@ -106,6 +110,7 @@ class Leader {
       handled: 0,
       hasSurveyed: false,
       progress: '',
+      notUploaded: [],
       copies: undefined,
       isReportDue: false,
     };
@@ -160,7 +165,8 @@ class Leader {
         follower.documents.set(client, name);
         session.join(client, request.stateVector, (notice) => {
           // The tab counts this as not uploaded until it gets a report.
-          if ('isEdit' in notice && notice.isEdit) follower.isReportDue = true;
+          const isEdit = 'isEdit' in notice && notice.isEdit;
+          if (isEdit && !isListed(client, follower)) follower.isReportDue = true;
           follower.emit({ ...notice, client });
         });
         this.#scheduler.hurry(name);
@@ -169,13 +175,17 @@ class Leader {
   }
 
   /** Saves and reports at intervals, so that a burst of changes costs one of each. */
-  #scheduleTick(): void {
+  #scheduleTick(ms = TICK_MS): void {
     if (this.#isTickDue) return;
     this.#isTickDue = true;
-    this.#after(TICK_MS, () => {
+    this.#after(ms, () => {
       this.#isTickDue = false;
-      this.#scheduler.save();
+      const { writes, waitMs } = this.#scheduler.save();
+      if (waitMs < Infinity) this.#scheduleTick(Math.min(Math.ceil(waitMs), TICK_MS));
+
       this.#report();
+      // These may have waited for a pause in the typing, and another tick would add to that (Y78).
+      if (writes.length > 0) void Promise.all(writes).then(() => this.#report());
     });
   }
 
@@ -193,6 +203,7 @@ class Leader {
       follower.emit({ type: 'report', handled, progress: isNew ? progress : undefined, copies });
       follower.copies = names;
       follower.progress = text;
+      follower.notUploaded = progress.notUploaded;
       follower.isReportDue = false;
     }
   }
@@ -215,6 +226,16 @@ class Leader {
       () => undefined,
     );
   }
+}
+
+function needsReport(request: Request, follower: Follower): boolean {
+  return request.type === 'edit' ? !isListed(request.client, follower) : request.type !== 'cursor';
+}
+
+/** Whether the tab shows this open document as not uploaded, and will get a report when that ends. */
+function isListed(client: Client, { documents, notUploaded }: Follower): boolean {
+  const name = documents.get(client);
+  return name !== undefined && notUploaded.includes(name);
 }
 
 const TICK_MS = 100;

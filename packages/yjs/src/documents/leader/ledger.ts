@@ -4,6 +4,7 @@ import { inGeneration, type RowKey, schemaVersionOf } from '../row-keys.ts';
 import { damaged, failedTo } from '../storage-errors.ts';
 import type { DocumentStore, Row, Version } from '../store.ts';
 import type { Receipt } from './receipt.ts';
+import { WriteGroup } from './write-group.ts';
 
 interface LedgerOptions {
   readonly name: string;
@@ -36,6 +37,8 @@ interface Changes {
    * An older release must still find its own, or its editor would see only half of a change.
    */
   readonly moved: Row[];
+  /** By when they must be written. Only confirmations can wait, whose rows stand in for them. */
+  dueAt: number;
 }
 
 /** Knows which edits of one document the server has yet to confirm, and keeps the disk in step. */
@@ -64,6 +67,9 @@ export class Ledger {
   #isDamaged = false;
   #readError: string | undefined;
   #writeError: string | undefined;
+  #writesAlone = false;
+  /** When a tab last sent an edit. */
+  #editedAt = -Infinity;
   #isClosed = false;
   /** Also stops a write that is under way. */
   #isDiscarded = false;
@@ -75,7 +81,7 @@ export class Ledger {
   }
 
   /** Applies the rows that are new. It never rejects. */
-  load({ isFirst } = { isFirst: true }): Promise<void> {
+  load({ isFirst }: { readonly isFirst: boolean }): Promise<void> {
     this.#loading = this.#read(isFirst).then(this.#options.onChange);
     return this.#loading;
   }
@@ -97,6 +103,7 @@ export class Ledger {
    */
   addEdit({ key, update }: Row, { isStored }: Pick<Edit, 'isStored'>): void {
     this.#edits.set(key[2], { key, update, content: editsIn(update), isStored });
+    if (!isStored) this.#editedAt = performance.now();
     if (bytesOf(this.#ownEdits) > this.#maxEditBytes) this.#compactEdits();
     if (this.#ownEdits.length > MAX_ROWS) this.#mergeEdits();
   }
@@ -126,11 +133,13 @@ export class Ledger {
 
   addCopy(update: Uint8Array): void {
     this.#changes.copies.push(update);
+    this.#changes.dueAt = 0;
     this.#options.onChange();
   }
 
   setVersion(version: Version): void {
     this.version = version;
+    this.#changes.dueAt = 0;
   }
 
   confirm(receipt: Pick<Receipt, 'has'>): void {
@@ -138,6 +147,7 @@ export class Ledger {
       if (!receipt.has(content)) continue;
       this.#edits.delete(id);
       this.#changes.obsolete.push(key);
+      this.#changes.dueAt = Math.min(this.#changes.dueAt, performance.now() + MAX_WAIT_MS);
       if (!this.#isOlder(key)) this.#changes.copies.push(update);
       else this.#changes.moved.push({ key: inGeneration(key, this.generation), update });
     }
@@ -165,10 +175,18 @@ export class Ledger {
     if ([...this.#edits.values()].some(({ isStored }) => !isStored)) this.#mergeEdits();
   }
 
-  /** After a failure, only a retry writes, or a full disk would be tried on every keystroke. */
-  save({ isRetry = false } = {}): void {
-    if (isRetry && this.#readError) void this.load({ isFirst: false });
-    if (!this.#writing && (isRetry || !this.#writeError)) void this.#write();
+  /**
+   * After a failure, only a retry writes, or a full disk would be tried on every keystroke.
+   * Returns the write, if one has begun. It never rejects.
+   */
+  save(group?: WriteGroup): Promise<void> | undefined {
+    if (this.#writing || this.#writeError || !this.#hasChanges) return undefined;
+    return this.#write(this.#writesAlone ? undefined : group);
+  }
+
+  retry(): void {
+    if (this.#readError) void this.load({ isFirst: false });
+    if (this.#writeError && !this.#writing) void this.#write();
   }
 
   discard(): void {
@@ -214,7 +232,15 @@ export class Ledger {
 
   /** Whether nothing would be lost with this object, except copies that do not fit on the disk. */
   get canRelease(): boolean {
-    return !this.#writing && this.#changes.obsolete.length === 0;
+    const isSaved = this.#writeError ? this.#changes.obsolete.length === 0 : !this.#hasChanges;
+    return !this.#writing && isSaved;
+  }
+
+  /** How long saving should wait for the next keystroke, so that both cost one write. */
+  get waitMs(): number {
+    const { dueAt, merged } = this.#changes;
+    if (!this.#hasChanges || merged.length > 0) return 0;
+    return Math.max(0, Math.min(dueAt, this.#editedAt + PAUSE_MS) - performance.now());
   }
 
   get hasFailed(): boolean {
@@ -224,6 +250,11 @@ export class Ledger {
   get error(): string | undefined {
     const damage = this.#isDamaged ? damaged(this.#options.name) : undefined;
     return this.#writeError ?? this.#readError ?? damage;
+  }
+
+  get #hasChanges(): boolean {
+    const { copies, obsolete } = this.#changes;
+    return copies.length + obsolete.length > 0 || this.version !== this.storedVersion;
   }
 
   get #obsoleteIds(): Set<string> {
@@ -340,13 +371,12 @@ export class Ledger {
     this.#changes.merged = this.#changes.merged.filter(({ key }) => this.#edits.has(key[2]));
   }
 
-  async #write(): Promise<void> {
+  async #write(group = new WriteGroup(this.#options.store)): Promise<void> {
     const { store, name, encodeState, onChange } = this.#options;
     const { version, generation } = this;
     const changes = this.#changes;
     const { copies, merged, obsolete, moved } = changes;
-    const hasChanges = copies.length + obsolete.length > 0 || version !== this.storedVersion;
-    if (this.#isClosed || !hasChanges) return;
+    if (this.#isClosed || !this.#hasChanges) return;
     const replaced = this.#isBloated(copies) ? this.#ownCopies.map(({ key }) => key) : [];
     this.#changes = noChanges();
     this.#writing = changes;
@@ -354,18 +384,14 @@ export class Ledger {
     const update = replaced.length > 0 ? encodeState() : copies.length > 0 && mergeUpdates(copies);
     const key = store.newKey(name, generation);
     try {
-      await this.#put('copies', update ? [...moved, { key, update }] : moved);
-      await this.#put('edits', merged);
-      // This waits for the rows that replace these. If a page closes in the middle of one
-      // transaction with both, WebKit applies only the deletions.
-      await Promise.all([this.#delete('copies', replaced), this.#delete('edits', obsolete)]);
-      if (version !== undefined && version !== this.storedVersion && !this.#isDiscarded) {
-        await store.setVersion(name, generation, version);
-      }
-
-      // This leader may have been hung during a removal.
-      const latest = await store.generationOf(name);
-      if (generation < latest) store.deleteVoidRows(name, latest);
+      await group.add({
+        name,
+        generation,
+        added: { copies: update ? [...moved, { key, update }] : moved, edits: merged },
+        deleted: { copies: replaced, edits: obsolete },
+        version: version === this.storedVersion ? undefined : version,
+        isDiscarded: () => this.#isDiscarded,
+      });
 
       for (const [, , id] of replaced) this.#copies.delete(id);
       if (update) this.#copies.set(key[2], { key, bytes: update.length });
@@ -375,32 +401,26 @@ export class Ledger {
     } catch (error) {
       this.#changes = combine(changes, this.#changes);
       this.#dropStaleMergers();
-      this.#writeError = failedTo('store', error);
+      // Another document may have been the one that did not fit.
+      if (group.isShared) this.#writesAlone = true;
+      else this.#writeError = failedTo('store', error);
     }
 
     this.#writing = undefined;
     onChange();
-  }
-
-  async #put(table: 'copies' | 'edits', rows: readonly Row[]): Promise<void> {
-    if (rows.length === 0 || this.#isDiscarded) return;
-    await this.#options.store.write([table], (tables) => {
-      for (const { key, update } of rows) tables[table].put(update, key);
-    });
-  }
-
-  async #delete(table: 'copies' | 'edits', keys: readonly RowKey[]): Promise<void> {
-    if (keys.length === 0 || this.#isDiscarded) return;
-    await this.#options.store.write([table], (tables) => {
-      for (const key of keys) tables[table].delete(key);
-    });
   }
 }
 
 const bytesOf = (rows: readonly Row[]): number =>
   rows.reduce((sum, { update }) => sum + update.length, 0);
 
-const noChanges = (): Changes => ({ copies: [], merged: [], obsolete: [], moved: [] });
+const noChanges = (): Changes => ({
+  copies: [],
+  merged: [],
+  obsolete: [],
+  moved: [],
+  dueAt: Infinity,
+});
 
 function combine(earlier: Changes, later: Changes): Changes {
   return {
@@ -408,9 +428,16 @@ function combine(earlier: Changes, later: Changes): Changes {
     merged: [...earlier.merged, ...later.merged],
     obsolete: [...earlier.obsolete, ...later.obsolete],
     moved: [...earlier.moved, ...later.moved],
+    dueAt: 0,
   };
 }
 
+/**
+ * Typing has paused after this long. Until an edit is recorded, its tab would store the document
+ * again if site data were cleared (Y78), so this must stay shorter than a click on "Log out".
+ */
+const PAUSE_MS = 200;
+const MAX_WAIT_MS = 5 * PAUSE_MS;
 /** Beyond this many rows of edits or of copies, they are merged into one. */
 const MAX_ROWS = 200;
 /** A row is merged again once the later ones are this many times as large. */

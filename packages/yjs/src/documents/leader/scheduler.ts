@@ -1,5 +1,5 @@
 import { formatValue } from '@doyen/core/internal';
-import { MAX_CONNECTED_DOCUMENTS, MAX_SOCKETS } from '../limits.ts';
+import { MAX_CONNECTED_DOCUMENTS, MAX_SOCKETS, SWEEP_MS } from '../limits.ts';
 import type { Progress } from '../protocol.ts';
 import { ANY_GENERATION } from '../row-keys.ts';
 import { damaged, failedTo, timedOut } from '../storage-errors.ts';
@@ -7,8 +7,9 @@ import type { DocumentStore } from '../store.ts';
 import { Backlog } from './backlog.ts';
 import { Catalog } from './catalog.ts';
 import type { Providers } from './providers.ts';
-import { Session, type SessionHost } from './session.ts';
+import { Session, type SessionHost, type SessionStart } from './session.ts';
 import { Turns } from './turns.ts';
+import { WriteGroup } from './write-group.ts';
 
 interface SchedulerOptions {
   readonly store: DocumentStore;
@@ -34,6 +35,11 @@ export class Scheduler {
   readonly #errors = new Map<string, string>();
   #surveyError: string | undefined;
   #surveying = Promise.resolve();
+  /**
+   * When a sweep next reads the list. Tabs announce their changes to it, so that only finds those
+   * of another release, or of a tab that closed before it had met a leader.
+   */
+  #listDueAt = 0;
   #isReviewDue = false;
   #hasWarned = false;
   #isClosed = false;
@@ -53,8 +59,8 @@ export class Scheduler {
   async withSession(name: string, generation: number, use: (session?: Session) => void) {
     const known = generation === ANY_GENERATION ? 0 : generation;
     while (!this.#isClosed) {
-      const session = this.#sessionOf(name, known);
-      if (!session.isLoaded) {
+      const session = this.#sessionOf(name, { generation: known, isBlank: false });
+      if (!session.isRead) {
         // A session that has just loaded looks unused, and must not be released in between.
         await session.holdUntilLoaded();
       } else if (session.generation < known) {
@@ -75,13 +81,14 @@ export class Scheduler {
   }
 
   /** Looks on the disk for work. It never rejects. */
-  survey(): Promise<void> {
+  survey({ hasList } = { hasList: true }): Promise<void> {
     this.#surveying = this.#surveying.then(async () => {
       try {
-        await this.#survey();
+        await this.#survey({ hasList });
         this.#surveyError = undefined;
       } catch (error) {
         this.#surveyError = failedTo('read', error);
+        this.#listDueAt = 0;
         this.catalog.onUnreadable();
       }
       this.#changed();
@@ -91,18 +98,29 @@ export class Scheduler {
 
   /** Retries failed writes, closes unneeded sockets, and finds the edits of tabs that are gone. */
   sweep(): Promise<void> {
-    for (const { ledger } of this.#sessions.values()) ledger.save({ isRetry: true });
+    for (const { ledger } of this.#sessions.values()) ledger.retry();
     if (!this.#isBlocked) {
       this.#disconnect((session) => session.isDisplaced && session.isSynced && !session.hasWork);
     }
     this.#options.providers.stopUnused();
     // A transfer's timeout must be postponed even if the disk never answers.
     this.#changed();
-    return this.survey();
+    return this.survey({ hasList: performance.now() >= this.#listDueAt });
   }
 
-  save(): void {
-    for (const { ledger } of this.#sessions.values()) ledger.save();
+  /** Returns the writes that have begun, and when the first of those that wait is due. */
+  save(): { writes: Promise<void>[]; waitMs: number } {
+    const group = new WriteGroup(this.#options.store);
+    const writes: Promise<void>[] = [];
+    let waitMs = Infinity;
+    for (const { ledger, isOpen } of this.#sessions.values()) {
+      const ownWaitMs = isOpen ? ledger.waitMs : 0;
+      // An open document's write must not wait for large downloads, nor fail with them.
+      const write = ownWaitMs === 0 && ledger.save(isOpen ? undefined : group);
+      if (write) writes.push(write);
+      if (ownWaitMs > 0) waitMs = Math.min(waitMs, ownWaitMs);
+    }
+    return { writes, waitMs };
   }
 
   /** Shortens the backoff of one document, or of all. */
@@ -159,15 +177,19 @@ export class Scheduler {
     };
   }
 
-  async #survey(): Promise<void> {
-    const { edits, outdated, downloaded, generations } = await this.#options.store.survey();
-    this.catalog.onSurvey({ downloaded, generations });
+  async #survey(scope: { readonly hasList: boolean }): Promise<void> {
+    const survey = await this.#options.store.survey(scope);
+    const { edits, generations, list } = survey;
+    this.catalog.onSurvey(survey);
     for (const { name, isLoaded, generation } of this.#sessions.values()) {
       const latest = generations.get(name) ?? 0;
       if (isLoaded && generation < latest) this.#discard(name, latest);
     }
 
-    this.#backlog.setDownloads(outdated);
+    if (list) {
+      this.#backlog.setDownloads(list.outdated);
+      this.#listDueAt = performance.now() + (list.rowCount / ROWS_PER_SWEEP) * SWEEP_MS;
+    }
     for (const { name, ledger } of this.#sessions.values()) {
       ledger.dropUploaded(edits.get(name) ?? [], { isRefused: this.#backlog.isRefused(name) });
     }
@@ -193,8 +215,8 @@ export class Scheduler {
     );
   }
 
-  #sessionOf(name: string, generation = 0): Session {
-    const session = this.#sessions.get(name) ?? new Session(name, generation, this.#host);
+  #sessionOf(name: string, start: SessionStart): Session {
+    const session = this.#sessions.get(name) ?? new Session(name, start, this.#host);
     this.#sessions.set(name, session);
     return session;
   }
@@ -248,7 +270,12 @@ export class Scheduler {
     const waiting = loaded.filter(({ isLoading, isOpen }) => isLoading && !isOpen);
     const unseated = names.filter((name) => !seated.has(name));
     if (seated.size + waiting.length < MAX_SOCKETS) this.#turns.fill(seated, unseated);
-    for (const name of this.#turns.names) this.#sessionOf(name);
+    for (const name of this.#turns.names) {
+      const blank = this.#backlog.uploads.has(name)
+        ? undefined
+        : this.catalog.blankGenerationOf(name);
+      this.#sessionOf(name, { generation: blank ?? 0, isBlank: blank !== undefined });
+    }
 
     const isBlocked = this.#isBlocked;
     for (const session of loaded) this.#place(session, { isBlocked });
@@ -284,7 +311,8 @@ export class Scheduler {
     session.disconnect();
     if (session.isOpen || session.isHeld) return;
     ledger.secureEdits();
-    ledger.save();
+    // Anything else waits for the tick, at which closed documents share their transactions.
+    if (ledger.isSecuring) void ledger.save();
     if (!ledger.canRelease) return;
 
     // Without a backoff, a document that cannot be read or stored would get its next turn at once.
@@ -301,3 +329,6 @@ export class Scheduler {
     return [...this.#sessions.values()].some(({ isBlocking }) => isBlocking);
   }
 }
+
+/** A longer list is read less often, or an idle tab's cost would grow with it. */
+const ROWS_PER_SWEEP = 400;

@@ -1,3 +1,4 @@
+import { randomKey } from '@doyen/core/internal';
 import * as Y from 'yjs';
 import { reportThrown } from '../../base/guard-listeners.ts';
 import { keepRedundantFormatting } from '../formatting.ts';
@@ -21,6 +22,13 @@ export interface SessionHost {
   onChange(): void;
 }
 
+export interface SessionStart {
+  /** The lowest that the document can have, in case the disk is not read. */
+  readonly generation: number;
+  /** Whether the disk is known to have nothing of it. */
+  readonly isBlank: boolean;
+}
+
 /**
  * The leader's copy of one document, between the tabs, the disk and the server. The app's listeners
  * are on other copies, so nothing that they do can stop an upload.
@@ -29,12 +37,15 @@ export class Session {
   readonly name: string;
   readonly ledger: Ledger;
   readonly cursors: CursorRelay;
-  isLoaded = false;
+  isLoaded: boolean;
+  /** A first download counts as loaded without this, until a tab asks for the document. */
+  isRead = false;
   /** When a tab last opened it. */
   openedAt = 0;
-  readonly #doc = new Y.Doc();
+  /** For its own id, Yjs would call `getRandomValues()` 31 times. */
+  readonly #doc = new Y.Doc({ guid: randomKey() });
   readonly #host: SessionHost;
-  readonly #loaded: Promise<void>;
+  #reading: Promise<void> | undefined;
   /** The tabs' open documents. */
   readonly #readers = new Map<Client, (notice: DocumentNotice) => void>();
   #connection: Connection | undefined;
@@ -49,8 +60,7 @@ export class Session {
   /** The withheld edits that the ledger had when the connection began. */
   #vetted: ReadonlySet<string> = new Set();
 
-  /** @param generation - The lowest that it can have, in case the disk cannot be read. */
-  constructor(name: string, generation: number, host: SessionHost) {
+  constructor(name: string, { generation, isBlank }: SessionStart, host: SessionHost) {
     this.name = name;
     this.#host = host;
     this.cursors = new CursorRelay(this.#readers);
@@ -67,15 +77,14 @@ export class Session {
 
     keepRedundantFormatting(this.#doc);
     this.#doc.on('update', (update) => this.#onUpdate(update));
-    this.#loaded = this.ledger.load().then(() => {
-      this.isLoaded = true;
-      host.onChange();
-    });
+    this.isLoaded = isBlank;
+    if (isBlank) host.onChange();
+    else void this.#read();
   }
 
   async holdUntilLoaded(): Promise<void> {
     this.#holdCount += 1;
-    await this.#loaded;
+    await this.#read();
     // The caller continues in a microtask, which may come after the next review.
     this.#host.after(0, () => {
       this.#holdCount -= 1;
@@ -293,6 +302,15 @@ export class Session {
     if (transfers.isLarge(this.name)) return;
     this.disconnect();
     transfers.setLarge(this.name);
+  }
+
+  #read(): Promise<void> {
+    this.#reading ??= this.ledger.load({ isFirst: !this.isLoaded }).then(() => {
+      this.isLoaded = true;
+      this.isRead = true;
+      this.#host.onChange();
+    });
+    return this.#reading;
   }
 
   #closeConnection(): void {

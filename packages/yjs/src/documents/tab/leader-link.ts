@@ -10,6 +10,8 @@ export interface LinkListener {
   onNotice(client: Client, notice: DocumentNotice): void;
   onReport(report: Report): void;
   onAvailabilityChange(): void;
+  /** Returns the leader while this tab is that. */
+  ownLeader(): LeaderApi | undefined;
 }
 
 /** A tab's exchange with whichever tab leads, for as long as it uses the documents. */
@@ -69,7 +71,7 @@ export class LeaderLink {
     const tab = randomKey();
     const onGap = (): void => {
       this.#repair?.cancel();
-      this.#attachment = { tab, outbox: [], isSending: false };
+      this.#attachment = { tab, outbox: [], isSending: false, hasCalled: false };
       // This stands for every lost request whose effect is on the disk.
       this.send({ type: 'survey' });
       this.#listener.onAttach();
@@ -94,7 +96,10 @@ export class LeaderLink {
     try {
       while (outbox.length > 0 && attachment === this.#attachment) {
         const batch = { tab, requests: outbox.splice(0), sequence: this.#sequence };
-        await this.#resource.api.deliver(batch, options);
+        // The first batch is always a call, or it could overtake the previous attachment's last.
+        const own = attachment.hasCalled && this.#listener.ownLeader();
+        attachment.hasCalled = true;
+        await (own ? own.deliver(batch) : this.#resource.api.deliver(batch, options));
       }
       attachment.isSending = false;
     } catch {
@@ -114,6 +119,7 @@ interface Attachment {
   readonly tab: string;
   readonly outbox: Request[];
   isSending: boolean;
+  hasCalled: boolean;
 }
 
 const REPAIR_MS = 1000;

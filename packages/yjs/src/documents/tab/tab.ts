@@ -1,5 +1,6 @@
 import { withResolvers } from '@doyen/core/internal';
 import { MAX_OPEN_DOCUMENTS } from '../limits.ts';
+import { ownLeaders } from '../own-leader.ts';
 import type { Client, DocumentNotice, Report, Request } from '../protocol.ts';
 import type { DocumentStore } from '../store.ts';
 import type { DocumentsSnapshot, OpenDocument } from '../types.ts';
@@ -129,6 +130,10 @@ export class Tab {
       onNotice: (client, notice) => this.#onNotice(client, notice),
       onReport: (report) => this.#onReport(report),
       onAvailabilityChange: () => this.#changed(),
+      ownLeader: () => {
+        const term = ownLeaders.get(this.store);
+        return term?.signal.aborted ? undefined : term?.api;
+      },
     });
     return this.#link;
   }

@@ -174,7 +174,8 @@ async function upload(tab: Tab): Promise<void> {
   // The lists omit what the leader cannot read, such as a newer release's database. Without a
   // leader, only the disk knows of closed documents. A full one keeps rows that are uploaded.
   const unreadable = failure('forget(): the copies may have edits, but could not be read');
-  const stored = hasIndexedDb() ? await tab.store.survey().catch(unreadable) : undefined;
+  const survey = hasIndexedDb() ? tab.store.survey({ hasList: false }) : undefined;
+  const stored = await survey?.catch(unreadable);
   const unreported = hasAnswer && tab.snapshot.storageError ? [] : (stored?.edits.keys() ?? []);
   const { size } = new Set([...tab.snapshot.notUploaded, ...unreported]);
   if (size === 0) return;
