@@ -1,6 +1,6 @@
-// Regression: latencies of 50 to 400 ms made links look dead. Late replies were discarded, so the
-// timeout never adapted and pings became indirect probes through several peers. With 12 nodes, that
-// cost 22.8 kB/s per node instead of 0.6.
+// A ping's timeout has to adapt to late replies. Otherwise latencies of 50 to 400 ms make links
+// look dead, and pings become indirect probes through several peers. With 12 nodes, that costs
+// 22.8 kB/s per node instead of 0.6.
 import { expect, it } from 'vitest';
 import { simulate } from '../../../../../src/testing/simulator/simulate.ts';
 
