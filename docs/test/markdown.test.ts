@@ -28,7 +28,8 @@ test('only the home page uses syntax that GitHub cannot render', () => {
 });
 
 test('the pages for users show no rule ids', () => {
-  const pages = markdown.filter((file) => /^(README|docs\/(index|guide|reference))\b/.test(file));
+  const isForUsers = /^(README|SECURITY|packages\/\w+\/README|docs\/(index|guide|reference))\b/;
+  const pages = markdown.filter((file) => isForUsers.test(file));
   expect(pages).toContain('docs/guide/guarantees.md');
   expect(pages.flatMap((page) => visibleRuleIds(page, read(page)))).toEqual([]);
 });
