@@ -1,6 +1,5 @@
 // What the documents' work costs, counted in transactions, rows and reports.
 import { describe, expect, it, vi } from 'vitest';
-import * as Y from 'yjs';
 import { Client as ServiceClient } from '../../../core/src/features/service/client/client.ts';
 import { Copies } from '../../src/documents/tab/copies.ts';
 import { listOf, numbered, storedText } from './helpers.ts';
@@ -90,13 +89,13 @@ describe('Y93: steady typing', () => {
   });
 });
 
-describe('Y94: first downloads', () => {
-  it('read nothing, and share their transactions', async () => {
+describe('Y94: downloads', () => {
+  it('share the transactions in which they write', async () => {
     const { browser, sim, disk, page, names, list } = await startDownloading(100);
     await list();
     disk.transactionCount = 0;
     await sim.runUntil(() => page.snapshot.notDownloaded.length === 0);
-    expect(disk.transactionCount).toBeLessThan(100);
+    expect(disk.transactionCount).toBeLessThan(3 * names.length);
     expect(names.map((name) => storedText(browser, name))).toEqual(names);
   });
 
@@ -132,34 +131,78 @@ describe('Y94: first downloads', () => {
     await sim.run(20_000);
     expect([...(await browser.settle(page.notes.listCopies())).keys()]).not.toContain('d1');
   });
+});
 
-  it("read the disk once a tab opens them, so another release's copy is no edit", async () => {
+describe('a download reads the disk first, so', () => {
+  it('Y79: a document that was removed on a full disk, and listed again, can be edited', async () => {
     const { browser, sim, disk, page, list } = await startDownloading(1);
+    await list();
+    await sim.run(2000);
+    disk.isFull = true;
+    await browser.settle(page.notes.remove('d0'));
+    disk.isFull = false;
+
     browser.goOffline();
     await list();
-    const [tables] = disk.databases.values();
-    const value = Y.encodeStateAsUpdate(browser.server.document('d0'));
-    tables.get('copies').set('other', { key: ['d0', 0, 'other'], value });
-
-    await browser.settle(page.open('d0').whenLoaded);
+    const document = page.open('d0');
     await sim.run(1000);
-    expect(page.snapshot.notUploaded).toEqual([]);
+    page.write(document, 'milk');
+    browser.goOnline();
+    await sim.runUntil(() => browser.server.text('d0').includes('milk'));
+  });
+
+  it("Y85: an older release's copy reaches a server that was restored", async () => {
+    const { browser, sim, page: old } = await startDownloading(1);
+    const restore = browser.server.backUp();
+    browser.release = 1;
+    const [next] = await browser.addReady(1);
+    await sim.run(1000);
+    old.jot('d0', '!');
+    await sim.run(2000);
+    browser.end(old);
+    restore();
+
+    await browser.settle(next.notes.keepOffline({ d0: 1 }));
+    await sim.run(5000);
+    expect(browser.server.text('d0')).toContain('!');
   });
 });
 
-it('Y95: an idle tab seldom reads a long list, but finds a change that nobody announced', async () => {
-  const { browser, sim, disk, page } = await startDownloading(1);
-  const [tables] = disk.databases.values();
-  const names = numbered(2000).map((name) => `old-${name}`);
-  for (const name of names) {
-    tables.get('listed').set(JSON.stringify([name]), { key: name, value: 1 });
-    tables.get('versions').set(JSON.stringify([name, '0']), { key: [name, 0], value: 1 });
+describe('Y95: a long list', () => {
+  /** Returns the names of documents that the disk has as listed and downloaded. */
+  function seedList({ disk }: SimulatedBrowser, count: number): string[] {
+    const [tables] = disk.databases.values();
+    const names = numbered(count).map((name) => `old-${name}`);
+    for (const name of names) {
+      tables.get('listed').set(JSON.stringify([name]), { key: name, value: 1 });
+      tables.get('versions').set(JSON.stringify([name, '0']), { key: [name, 0], value: 1 });
+    }
+    return names;
   }
-  await browser.settle(page.notes.keepOffline(listOf(names)));
 
-  tables.get('listed').set('["d0"]', { key: 'd0', value: 1 });
-  disk.rowCount = 0;
-  await sim.run(90_000);
-  expect(disk.rowCount).toBe(0);
-  await sim.runUntil(() => storedText(browser, 'd0') === 'd0', { withinMs: 30_000 });
+  it('is seldom read, but a change that nobody announced is found', async () => {
+    const { browser, sim, disk, page } = await startDownloading(1);
+    await browser.settle(page.notes.keepOffline(listOf(seedList(browser, 2000))));
+
+    const [tables] = disk.databases.values();
+    tables.get('listed').set('["d0"]', { key: 'd0', value: 1 });
+    disk.rowCount = 0;
+    await sim.run(90_000);
+    expect(disk.rowCount).toBe(0);
+    await sim.runUntil(() => storedText(browser, 'd0') === 'd0', { withinMs: 30_000 });
+  });
+
+  it('does not bring back a document that another release has removed', async () => {
+    const { browser, sim, page, names } = await startDownloading(8);
+    browser.release = 1;
+    const [next] = await browser.addReady(1);
+    browser.goOffline();
+    await browser.settle(page.notes.keepOffline(listOf([...seedList(browser, 1000), ...names])));
+    await browser.settle(next.notes.remove('d7'));
+
+    await sim.run(15_000);
+    browser.goOnline();
+    await sim.run(5000);
+    expect([storedText(browser, 'd6'), storedText(browser, 'd7')]).toEqual(['d6', '']);
+  });
 });

@@ -54,10 +54,8 @@ export class Catalog {
     this.#names = undefined;
   }
 
-  /** Returns the document's generation if the disk is known to have nothing of it. */
-  blankGenerationOf(name: string): number | undefined {
-    if (this.#listing !== 'done' || this.#copies.has(name)) return undefined;
-    return this.#removals.get(name) ?? 0;
+  knowsOf(generations: Survey['generations']): boolean {
+    return [...generations].every(([name, latest]) => latest <= (this.#removals.get(name) ?? 0));
   }
 
   /** It is the same array until something changes, and `undefined` while the disk is listed. */

@@ -7,7 +7,7 @@ import type { DocumentStore } from '../store.ts';
 import { Backlog } from './backlog.ts';
 import { Catalog } from './catalog.ts';
 import type { Providers } from './providers.ts';
-import { Session, type SessionHost, type SessionStart } from './session.ts';
+import { Session, type SessionHost } from './session.ts';
 import { Turns } from './turns.ts';
 import { WriteGroup } from './write-group.ts';
 
@@ -59,8 +59,8 @@ export class Scheduler {
   async withSession(name: string, generation: number, use: (session?: Session) => void) {
     const known = generation === ANY_GENERATION ? 0 : generation;
     while (!this.#isClosed) {
-      const session = this.#sessionOf(name, { generation: known, isBlank: false });
-      if (!session.isRead) {
+      const session = this.#sessionOf(name, known);
+      if (!session.isLoaded) {
         // A session that has just loaded looks unused, and must not be released in between.
         await session.holdUntilLoaded();
       } else if (session.generation < known) {
@@ -180,6 +180,8 @@ export class Scheduler {
   async #survey(scope: { readonly hasList: boolean }): Promise<void> {
     const survey = await this.#options.store.survey(scope);
     const { edits, generations, list } = survey;
+    // Another release has removed a document, whose download would bring it back.
+    if (!list && !this.catalog.knowsOf(generations)) return this.#survey({ hasList: true });
     this.catalog.onSurvey(survey);
     for (const { name, isLoaded, generation } of this.#sessions.values()) {
       const latest = generations.get(name) ?? 0;
@@ -215,8 +217,8 @@ export class Scheduler {
     );
   }
 
-  #sessionOf(name: string, start: SessionStart): Session {
-    const session = this.#sessions.get(name) ?? new Session(name, start, this.#host);
+  #sessionOf(name: string, generation = 0): Session {
+    const session = this.#sessions.get(name) ?? new Session(name, generation, this.#host);
     this.#sessions.set(name, session);
     return session;
   }
@@ -270,12 +272,7 @@ export class Scheduler {
     const waiting = loaded.filter(({ isLoading, isOpen }) => isLoading && !isOpen);
     const unseated = names.filter((name) => !seated.has(name));
     if (seated.size + waiting.length < MAX_SOCKETS) this.#turns.fill(seated, unseated);
-    for (const name of this.#turns.names) {
-      const blank = this.#backlog.uploads.has(name)
-        ? undefined
-        : this.catalog.blankGenerationOf(name);
-      this.#sessionOf(name, { generation: blank ?? 0, isBlank: blank !== undefined });
-    }
+    for (const name of this.#turns.names) this.#sessionOf(name);
 
     const isBlocked = this.#isBlocked;
     for (const session of loaded) this.#place(session, { isBlocked });

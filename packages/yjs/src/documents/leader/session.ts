@@ -22,13 +22,6 @@ export interface SessionHost {
   onChange(): void;
 }
 
-export interface SessionStart {
-  /** The lowest that the document can have, in case the disk is not read. */
-  readonly generation: number;
-  /** Whether the disk is known to have nothing of it. */
-  readonly isBlank: boolean;
-}
-
 /**
  * The leader's copy of one document, between the tabs, the disk and the server. The app's listeners
  * are on other copies, so nothing that they do can stop an upload.
@@ -37,15 +30,13 @@ export class Session {
   readonly name: string;
   readonly ledger: Ledger;
   readonly cursors: CursorRelay;
-  isLoaded: boolean;
-  /** A first download counts as loaded without this, until a tab asks for the document. */
-  isRead = false;
+  isLoaded = false;
   /** When a tab last opened it. */
   openedAt = 0;
   /** For its own id, Yjs would call `getRandomValues()` 31 times. */
   readonly #doc = new Y.Doc({ guid: randomKey() });
   readonly #host: SessionHost;
-  #reading: Promise<void> | undefined;
+  readonly #loaded: Promise<void>;
   /** The tabs' open documents. */
   readonly #readers = new Map<Client, (notice: DocumentNotice) => void>();
   #connection: Connection | undefined;
@@ -60,7 +51,8 @@ export class Session {
   /** The withheld edits that the ledger had when the connection began. */
   #vetted: ReadonlySet<string> = new Set();
 
-  constructor(name: string, { generation, isBlank }: SessionStart, host: SessionHost) {
+  /** @param generation - The lowest that it can have, in case the disk cannot be read. */
+  constructor(name: string, generation: number, host: SessionHost) {
     this.name = name;
     this.#host = host;
     this.cursors = new CursorRelay(this.#readers);
@@ -77,14 +69,15 @@ export class Session {
 
     keepRedundantFormatting(this.#doc);
     this.#doc.on('update', (update) => this.#onUpdate(update));
-    this.isLoaded = isBlank;
-    if (isBlank) host.onChange();
-    else void this.#read();
+    this.#loaded = this.ledger.load({ isFirst: true }).then(() => {
+      this.isLoaded = true;
+      host.onChange();
+    });
   }
 
   async holdUntilLoaded(): Promise<void> {
     this.#holdCount += 1;
-    await this.#read();
+    await this.#loaded;
     // The caller continues in a microtask, which may come after the next review.
     this.#host.after(0, () => {
       this.#holdCount -= 1;
@@ -302,15 +295,6 @@ export class Session {
     if (transfers.isLarge(this.name)) return;
     this.disconnect();
     transfers.setLarge(this.name);
-  }
-
-  #read(): Promise<void> {
-    this.#reading ??= this.ledger.load({ isFirst: !this.isLoaded }).then(() => {
-      this.isLoaded = true;
-      this.isRead = true;
-      this.#host.onChange();
-    });
-    return this.#reading;
   }
 
   #closeConnection(): void {
