@@ -26,9 +26,9 @@ export class Catalog {
 
     this.#listing = 'running';
     this.#store
-      .listCopies()
-      .then((copies) => {
-        for (const name of copies.keys()) add(name);
+      .listNames()
+      .then((names) => {
+        for (const name of names) add(name);
         this.#listing = 'done';
       })
       .catch(() => this.onUnreadable())
