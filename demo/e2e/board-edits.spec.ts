@@ -1,5 +1,4 @@
 // Every pair of edits is also played in examples/react-flow/test/edits.sim.test.ts.
-import type { FrameLocator, Page } from '@playwright/test';
 import { samples } from '../../test-support/formats/samples.ts';
 import { expectAccessible } from './accessibility.ts';
 import {
@@ -40,24 +39,6 @@ async function restore({ name, version, store, autoIncrement, rows }: Database):
   };
   await new Promise((resolve) => request.addEventListener('success', resolve));
   request.result.close();
-}
-
-/** Leo edits two cards while offline, and both edits are refused, because Ada renames the cards. */
-async function refuseTwo(ada: Page, home: string, edit: (leo: FrameLocator) => Promise<void>) {
-  const leo = ada.frameLocator('iframe');
-  await ada.setViewportSize({ width: 1366, height: 768 });
-  await ada.goto(home);
-  await shows(leo, 'Saved · Connected');
-
-  await click(leo, 'Go offline');
-  await edit(leo);
-  // Ada has more calls, so hers come first whether Leo's have only waited or are replayed.
-  await rename(ada, 'Launch', 'Shipped');
-  await rename(ada, 'Sketch', 'Drawn');
-  for (const title of ['Built', 'Built well']) await rename(ada, 'Buil', title);
-  await click(leo, 'Go back online');
-  await expect(notices(leo)).toHaveCount(2);
-  return leo;
 }
 
 test('offline edits merge, and no edge outlives its card', async ({ join }) => {
@@ -218,24 +199,43 @@ test('online, a change during typing or a drag is not overwritten, and no text i
   for (const page of [ada, leo]) await expect(page.getByRole('alert')).toBeEmpty();
 });
 
-test('a double click answers only one refusal', async ({ device, home }) => {
-  const leo = await refuseTwo(await device(), home, async (leo) => {
-    await rename(leo, 'Launch', 'First');
-    await rename(leo, 'Sketch', 'Second');
-  });
-  await leo.getByRole('button', { name: 'Dismiss' }).first().dblclick({ delay: 60 });
-  await expect(notices(leo)).toHaveText([/^Your title “Second” was undone/]);
-});
+test('refusals outlive a reload and are answered one by one, and returning cards are unselected', async ({
+  device,
+  home,
+}) => {
+  const ada = await device();
+  const leo = ada.frameLocator('iframe');
+  await ada.setViewportSize({ width: 1366, height: 768 });
+  await ada.goto(home);
+  await shows(leo, 'Saved · Connected');
 
-test('cards that come back do not join a later selection', async ({ device, home }) => {
-  const leo = await refuseTwo(await device(), home, async (leo) => {
-    await remove(leo, 'Launch');
-    await remove(leo, 'Sketch');
-    await card(leo, 'Pitch').click();
-  });
+  await click(leo, 'Go offline');
+  await remove(leo, 'Launch');
+  await remove(leo, 'Sketch');
+  await rename(leo, 'Pitch', 'By Leo');
+  // Ada has more calls, so hers come first whether Leo's have only waited or are replayed.
+  await rename(ada, 'Launch', 'Shipped');
+  await rename(ada, 'Sketch', 'Drawn');
+  for (const title of ['Pitched', 'Pitched well']) await rename(ada, 'Pitch', title);
+  await click(leo, 'Go back online');
+  await expect(notices(leo)).toHaveCount(3);
+  await expect(leo.getByRole('alert')).toContainText('3 notices');
+  await expect(notices(leo).last()).toBeInViewport({ ratio: 0.99 });
+  await expect(leo.getByRole('button', { name: 'Undo delete' })).toBeDisabled();
+
+  // Cards that have come back do not join a later selection.
   await remove(leo, 'Drawn');
   await expect(card(leo, 'Drawn')).toHaveCount(0);
   await shows(leo, '3 cards, 2 arrows · Saved');
+
+  await ada.reload();
+  await leo.getByRole('button', { name: 'Dismiss' }).first().dblclick({ delay: 60 });
+  await expect(notices(leo)).toHaveText([/^Your deletion of “Sketch it”/, /^Your title “By Leo”/]);
+  await expect(ada.getByRole('alert')).toBeEmpty();
+  await click(leo, 'Rename anyway');
+  await click(leo, 'Undo delete');
+  for (const title of ['By Leo', 'Drawn']) await expect(card(ada, title)).toHaveCount(1);
+  await shows(ada, '4 cards, 3 arrows');
 });
 
 test('a title that is being typed survives a reload', async ({ join }) => {

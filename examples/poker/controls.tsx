@@ -13,9 +13,17 @@ interface ControlsProps {
   self?: string;
   /** Closes this member. By default, it leaves the page. */
   onClose?: () => void;
+  /** Called when this member goes offline or comes back. */
+  onSwitch?: (isOffline: boolean) => void;
 }
 
-export function Controls({ node, hint, self = 'This tab', onClose = close }: ControlsProps) {
+export function Controls({
+  node,
+  hint,
+  self = 'This tab',
+  onClose = close,
+  onSwitch,
+}: ControlsProps) {
   const host = useLeader(node);
   const press = usePress();
   const [isOffline, setOffline] = useState(network.isOffline);
@@ -23,6 +31,7 @@ export function Controls({ node, hint, self = 'This tab', onClose = close }: Con
   const toggle = () => {
     network.isOffline = !isOffline;
     setOffline(!isOffline);
+    onSwitch?.(!isOffline);
   };
   const closeHost = () => {
     if (host?.id === node.id) onClose();
@@ -42,8 +51,10 @@ export function Controls({ node, hint, self = 'This tab', onClose = close }: Con
         <button
           type="button"
           className="button small danger"
-          disabled={!host || isOffline}
+          disabled={isOffline}
           {...press(closeHost)}
+          // With `disabled`, the button would lose the focus during the failover that it causes.
+          {...(!host && { 'aria-disabled': true })}
         >
           Close the host
         </button>

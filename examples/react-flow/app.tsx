@@ -3,6 +3,7 @@ import { ReactFlowProvider } from '@xyflow/react';
 import { useState } from 'react';
 import { Controls } from '../poker/controls.tsx';
 import { Invitation } from '../poker/invitation.tsx';
+import { network } from '../seats/offline-switch.ts';
 import { joinBoard } from './board.ts';
 import { Canvas } from './canvas.tsx';
 import { TypingContext } from './card.tsx';
@@ -25,31 +26,51 @@ const UNREACHABLE = 'A device is asleep or offline, or a network blocks WebRTC.'
 
 /** Closing unmounts the board, which leaves the room. The rest of the page keeps running. */
 export function App(props: AppProps) {
-  const [isClosed, setClosed] = useState(false);
+  const [phase, setPhase] = useState<'open' | 'closed' | 'reopened'>('open');
   const name = loadName() ?? props.name;
   // Kept here, because an edit can still be refused while its board is closing.
-  const undone = useUndone();
-  if (!isClosed) {
-    return <OpenBoard {...props} name={name} undone={undone} onClose={() => setClosed(true)} />;
+  // The key has only a part of the secret, which is not enough to join.
+  const undone = useUndone(`${props.secret.slice(0, 8)}/${props.user ?? ''}`);
+  if (phase !== 'closed') {
+    return (
+      <OpenBoard
+        {...props}
+        name={name}
+        undone={undone}
+        isReopened={phase === 'reopened'}
+        onClose={() => setPhase('closed')}
+      />
+    );
   }
   return (
     <div className="card notice" role="status">
       <h2>{name} has left</h2>
       <p className="quiet">Anyone who is still here carries on with a new host.</p>
-      <button type="button" className="button primary" onClick={() => setClosed(false)}>
+      <button
+        ref={takeLostFocus}
+        type="button"
+        className="button primary"
+        onClick={() => setPhase('reopened')}
+      >
         Rejoin
       </button>
     </div>
   );
 }
 
-type OpenBoardProps = AppProps & { undone: Undone; onClose: () => void };
+/** Focuses an element that has replaced the focused one, unless this person is busy elsewhere. */
+function takeLostFocus(element: HTMLElement | null): void {
+  if (document.hasFocus() && document.activeElement === document.body) element?.focus();
+}
+
+type OpenBoardProps = AppProps & { undone: Undone; isReopened: boolean; onClose: () => void };
 
 function OpenBoard({
   name,
   invitation,
   isFrame = false,
   undone,
+  isReopened,
   onClose,
   ...settings
 }: OpenBoardProps) {
@@ -60,13 +81,19 @@ function OpenBoard({
   });
   const board = useReporting(joined, undone);
   const [isTyping, setTyping] = useState(false);
+  const [isOffline, setOffline] = useState(network.isOffline);
   if (!board?.preview.isSeeded) return <Waiting board={board} isFrame={isFrame} />;
   return (
     <>
-      <section className="card sheet" aria-label="Shared board">
+      <section
+        ref={isReopened ? takeLostFocus : null}
+        className="card sheet"
+        aria-label="Shared board"
+        tabIndex={-1}
+      >
         <header>
           <People board={board} />
-          <Status {...board} isTyping={isTyping} />
+          <Status {...board} isTyping={isTyping} isOffline={isOffline} />
         </header>
         <Problems board={board} undone={undone} />
         <ReactFlowProvider>
@@ -80,6 +107,7 @@ function OpenBoard({
         self="This device"
         hint={board.unreachable > 0 ? UNREACHABLE : 'The board survives all three.'}
         onClose={onClose}
+        onSwitch={setOffline}
       />
       {invitation && (
         <Invitation
@@ -129,12 +157,16 @@ const STATUSES = {
   closed: 'Disconnected',
 };
 
-function Status({ status, pending, preview, isTyping }: Board & { isTyping: boolean }) {
+type StatusProps = Board & { isTyping: boolean; isOffline: boolean };
+
+/** A member that is alone misses nobody when it goes offline, so its `status` stays `connected`. */
+function Status({ status, pending, preview, isTyping, isOffline }: StatusProps) {
   const progress = pending > 0 ? 'Saving…' : 'Saved';
   return (
     <p className="quiet">
       {count(preview.cards, 'card')}, {count(preview.edges, 'arrow')} ·{' '}
-      {isTyping ? 'Editing…' : progress} · <span role="status">{STATUSES[status]}</span>
+      {isTyping ? 'Editing…' : progress} ·{' '}
+      <span role="status">{isOffline ? 'Offline' : STATUSES[status]}</span>
     </p>
   );
 }

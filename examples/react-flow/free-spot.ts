@@ -1,6 +1,6 @@
 import type { Rect, XYPosition } from '@xyflow/react';
 
-/** A card's size, with a gap below it. */
+/** A card's size, with a gap below it. board.css keeps a card this small, whatever its title. */
 const CARD = { width: 180, height: 72 };
 const STEP = 12;
 

@@ -2,6 +2,7 @@ import { useLeader } from '@doyen/react';
 import { usePresence } from '@doyen/react/room';
 import { useViewport, ViewportPortal } from '@xyflow/react';
 import { type CSSProperties, useState } from 'react';
+import { Limit } from './limit.tsx';
 import { MAX_NAME_LENGTH, toPeople } from './presence.ts';
 import { saveName } from './saved-name.ts';
 import type { Board } from './use-flow.ts';
@@ -63,6 +64,7 @@ export function People({ board }: { board: Board }) {
           onChange={({ target }) => rename(target.value)}
         />
         {badge(room.node.id)}
+        <Limit text={name} maxLength={MAX_NAME_LENGTH} />
       </li>
       {others.map((person) => (
         <li key={person.id} style={colorOf(person.name)}>

@@ -22,7 +22,7 @@ function toPositions(value: unknown): Positions {
   return Object.fromEntries(entries.filter(([, point]) => point !== null));
 }
 
-function toPoint(value: unknown): Point | null {
+export function toPoint(value: unknown): Point | null {
   const { x, y } = Object(value);
   return isCoordinate(x) && isCoordinate(y) ? { x, y } : null;
 }

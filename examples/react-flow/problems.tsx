@@ -9,9 +9,12 @@ export function Problems({ board, undone }: { board: Board; undone: Undone }) {
   const [dismissed, setDismissed] = useState<Error>();
   // What remains are the room's own problems, such as a full disk.
   const isShown = error && 'code' in error && !undone.wasReported(error) && error !== dismissed;
+  const count = undone.calls.length + (isShown ? 1 : 0);
 
   return (
-    <div className="problems" role="alert">
+    <div className="problems nokey" role="alert" tabIndex={-1}>
+      {/* A long list scrolls, and nothing else would show that it goes on. */}
+      {count > 1 && <strong>{count} notices</strong>}
       {isShown && (
         <div>
           <p>{error.message}</p>
@@ -36,12 +39,16 @@ export function Problems({ board, undone }: { board: Board; undone: Undone }) {
   );
 }
 
-/** With `nokey`, React Flow ignores a Backspace here, which would delete the selected card. */
 function Button({ label, onClick }: { label: string; onClick: () => void }) {
-  // The second click of a double click would hit the next notice, which has moved up by then.
-  const onFirstClick = ({ detail }: MouseEvent) => detail < 2 && onClick();
+  const onFirstClick = ({ detail, currentTarget }: MouseEvent) => {
+    // The second click of a double click would hit the next notice, which has moved up by then.
+    if (detail > 1) return;
+    // The button is about to go. In a `nokey` element, Backspace does not delete the selected card.
+    currentTarget.closest<HTMLElement>('.problems')?.focus({ preventScroll: true });
+    onClick();
+  };
   return (
-    <button type="button" className="button small nokey" onClick={onFirstClick}>
+    <button type="button" className="button small" onClick={onFirstClick}>
       {label}
     </button>
   );

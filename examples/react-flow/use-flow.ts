@@ -8,7 +8,7 @@ import {
 } from '@xyflow/react';
 import { useMemo, useRef, useState } from 'react';
 import type { joinBoard } from './board.ts';
-import { type Card, contentOf, type Edge, type Moves, type Positions } from './model.ts';
+import type { Card, Edge, Moves, Positions } from './model.ts';
 import { toPeople } from './presence.ts';
 
 export type Board = RoomSnapshot<Awaited<ReturnType<typeof joinBoard>>>;
@@ -88,12 +88,6 @@ export function useFlow(board: Board, hasViewers: boolean): ReactFlowProps {
     onNodesChange: onChange,
     onEdgesChange: onChange,
     isValidConnection: ({ source, target }) => source !== target,
-    onConnect: ({ source, target }) =>
-      actions.connect({ source, target, seen: contentOf(preview, [source, target]).cards }),
-    onDelete({ nodes, edges }) {
-      const ids = [...nodes, ...edges].map(({ id }) => id);
-      void actions.remove(contentOf(preview, ids));
-    },
     onPointerMove: ({ clientX: x, clientY: y }) =>
       presence.update({ cursor: screenToFlowPosition({ x, y }) }),
     onPointerLeave: () => presence.update({ cursor: null }),
