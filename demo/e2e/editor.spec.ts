@@ -37,6 +37,7 @@ test('Y70, Y71a, Y72: the next leader uploads an offline edit to a note that no 
   await expect(tab.news).toContainText('Offline. Picnic is not uploaded. Now go online');
   await tab.button('Close the leader').click();
   await expect(tab.pane('Leo')).toHaveAttribute('data-role', 'leader');
+  await expect(tab.news).toContainText('Leo took over from Ada. Offline. Picnic is not uploaded.');
   await tab.expectStored('Picnic', PICNIC);
 
   await tab.button('Go online').click();

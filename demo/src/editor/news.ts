@@ -16,7 +16,10 @@ export function newsOf(pair: Pair): News {
   }
   if (server.status === 'restarting') return ['The server is restarting…', KEEP_TYPING];
   if (!snapshot) return ['Starting…', ''];
-  if (pair.network.isOffline) return offlineNewsOf(pair, snapshot.notUploaded);
+  if (pair.network.isOffline) {
+    const [headline, detail] = offlineNewsOf(pair, snapshot.notUploaded);
+    return [`${failoverOf(pair)} ${headline}`.trim(), detail];
+  }
 
   const { notUploaded, notDownloaded, refused } = snapshot;
   if (refused.length > 0) {
@@ -50,10 +53,16 @@ export function newsOf(pair: Pair): News {
         'It forgot your edits, so the leader sends them again.',
       ];
     case 'failover':
-      return [`${name} took over from ${nameOf(incident.from)}.`, 'Syncing goes on from there.'];
+      return [failoverOf(pair), 'Syncing goes on from there.'];
     default:
       return [`${name} leads, and ${holdingOf(leader)}.`, 'Go offline, then edit a note.'];
   }
+}
+
+/** Returns an empty string unless the latest incident is a failover that has ended. */
+function failoverOf({ incident, leader }: Pair): string {
+  if (incident?.type !== 'failover' || !leader) return '';
+  return `${nameOf(leader)} took over from ${nameOf(incident.from)}.`;
 }
 
 /** Leads the visitor through the story, one step at a time. */
