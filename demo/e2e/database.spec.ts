@@ -108,10 +108,19 @@ test('two tabs that insert at once leave no duplicates, and a reload says that i
   databases,
 }) => {
   const [first, second] = [await databases.open(), await databases.open()];
+  const error = second.page.locator('#call-error');
+  // The message lasts only as long as the other run, which a slow test could miss.
+  const messages = await error.evaluateHandle((element) => {
+    const texts: string[] = [];
+    const observer = new MutationObserver(() => texts.push(element.textContent));
+    observer.observe(element, { childList: true, characterData: true, subtree: true });
+    return texts;
+  });
   await first.insertHalf();
   await second.insert.click();
   for (const tab of [first, second]) await expect(tab.insert).toBeEnabled();
-  await expect(second.page.locator('#call-error')).toContainText('already inserting');
+  await expect.poll(() => messages.evaluate(String)).toContain('already inserting');
+  await expect(error).toBeEmpty();
   await expect(second.tally).toHaveText('200 rows, no duplicates');
 
   await first.page.close();

@@ -36,10 +36,15 @@ export function showTable(name: string, table: Table, killLeader: () => void): v
     if (insert.ariaDisabled === 'true') return;
     // Unlike `disabled`, this keeps the keyboard focus.
     insert.ariaDisabled = 'true';
-    await report('call-error', insertAlone(name, api, killLeader));
+    await report('call-error', insertAlone(name, api, { killLeader, onBlocked }));
     insert.ariaDisabled = 'false';
   });
   for (const id of ['add', 'insert']) byId<HTMLButtonElement>(id).disabled = false;
+}
+
+function onBlocked(isBlocked: boolean): void {
+  const message = 'Another tab is already inserting, so this one did not start.';
+  setText(byId('call-error'), isBlocked ? message : '');
 }
 
 /** Shows a call's error in the element `id`, until the next call. */

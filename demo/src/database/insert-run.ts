@@ -8,11 +8,20 @@ const CALLERS = 10;
 /** Slow enough to watch. */
 const PAUSE_MS = 40;
 
+interface RunHooks {
+  killLeader(): void;
+  /** Called with `true` if another tab has a run, and with `false` when that run has ended. */
+  onBlocked(isBlocked: boolean): void;
+}
+
 /** Refuses while another tab has a run, because each run starts by clearing the same table. */
-export function insertAlone(name: string, api: Table['api'], killLeader: () => void) {
-  return navigator.locks.request(`insert-run/${name}`, { ifAvailable: true }, async (lock) => {
-    if (!lock) throw new Error('Another tab was already inserting, so this one did not start.');
-    await insertRows(api, killLeader);
+export function insertAlone(name: string, api: Table['api'], hooks: RunHooks): Promise<void> {
+  const lockName = `insert-run/${name}`;
+  return navigator.locks.request(lockName, { ifAvailable: true }, async (lock) => {
+    if (lock) return insertRows(api, hooks.killLeader);
+
+    hooks.onBlocked(true);
+    await navigator.locks.request(lockName, () => hooks.onBlocked(false));
   });
 }
 
