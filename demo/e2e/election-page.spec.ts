@@ -90,13 +90,21 @@ test('a quorum prevents split brain, but not a paused leader’s late write', as
 });
 
 test('a fence rejects a paused leader’s late write', async ({ page, demo }) => {
+  await page.setViewportSize({ width: 360, height: 640 });
   await open(page, demo, 'Fence');
   await press(page, 'Pause the leader');
+  const top = () => page.locator('#faults').evaluate((faults: HTMLElement) => faults.offsetTop);
+  const before = await top();
 
   const [member, epoch] = await said(page, /the fence rejected (\w+)’s write from epoch (\d+)/);
   expect(await logOf(page)).toContainEqual({ member, epoch: Number(epoch), outcome: 'rejected' });
   await expect(page.locator('#totals')).toHaveText('0 stale, 1 rejected');
   await expect(page.locator('#lanes .rejected')).toHaveCount(1);
+
+  // On a phone, the sentence is in sight whenever the buttons are, and does not move them.
+  await page.locator('#faults').evaluate((faults) => faults.scrollIntoView(false));
+  await expect(page.locator('.news')).toBeInViewport({ ratio: 0.99 });
+  expect(await top()).toBe(before);
 });
 
 test('mashing the controls during a split leaves one cluster, and a second page has its own', async ({
@@ -138,7 +146,11 @@ test('the page says when signaling or WebRTC is unavailable, and recovers', asyn
   await expect(page.getByRole('status')).toContainText('runs the job');
 
   await page.addInitScript(() => Reflect.deleteProperty(globalThis, 'RTCPeerConnection'));
+  // Back also reloads the page.
+  const choices = ['Quorum', 'Fence'].map((name) => page.getByLabel(name, { exact: true }));
+  for (const choice of choices) await choice.check();
   await page.reload();
+  for (const choice of choices) await expect(choice).toBeChecked();
   await expect(page.getByRole('status')).toContainText('WebRTC is turned off or missing');
 });
 

@@ -29,7 +29,9 @@ export class Cluster implements Surroundings {
   incident: Incident | null = null;
   /** The error or fault that keeps the members from meeting, if there is one. */
   problem: unknown;
-  /** The jobs wait until the members have met. Each would otherwise start out as its own leader. */
+  /** Whether a member has reported `no-leader`, and nobody has led since. */
+  isStarved = false;
+  /** Whether all five members have met. */
   hasStarted = false;
   readonly #lifetime = new AbortController();
 
@@ -44,8 +46,11 @@ export class Cluster implements Surroundings {
   }
 
   tick(): void {
-    if (this.isUnited) this.problem = undefined;
-    if (this.isUnited && !this.hasStarted) {
+    if (this.#hasLeader) this.isStarved = false;
+
+    // A member that ran its job before it had met the others would write as its own leader.
+    if (this.isUnited) {
+      this.problem = undefined;
       this.hasStarted = true;
       for (const member of this.members) member.startJob();
     }
@@ -86,7 +91,7 @@ export class Cluster implements Surroundings {
 
     if (incident.kind === 'split') this.#applyCuts();
     else if (incident.kind === 'pause') incident.victim.resume();
-    else this.#restart(incident.victim).catch((error) => this.onProblem(error));
+    else this.#restart(incident.victim);
   }
 
   close(): void {
@@ -97,6 +102,11 @@ export class Cluster implements Surroundings {
 
   onProblem(problem: unknown): void {
     this.problem = problem;
+  }
+
+  onNoLeader(): void {
+    // The smaller side of a split has no leader either, but the visitor has asked for that.
+    this.isStarved = !this.#hasLeader;
   }
 
   get signal(): AbortSignal {
@@ -121,7 +131,8 @@ export class Cluster implements Surroundings {
 
   get isSettled(): boolean {
     const isFaulty = this.incident !== null && !this.incident.endedAt;
-    return !isFaulty && this.isUnited && this.timeline.jobs.length === 1;
+    const haveJobs = this.members.every(({ hasJob }) => hasJob);
+    return !isFaulty && haveJobs && this.isUnited && this.timeline.jobs.length === 1;
   }
 
   isCut(one: string, other: string): boolean {
@@ -138,9 +149,16 @@ export class Cluster implements Surroundings {
     await Promise.all(rest.map((member) => member.join()));
   }
 
-  async #restart(member: Member): Promise<void> {
-    await member.join();
-    member.startJob();
+  /**
+   * The member becomes a candidate when its job starts. If it led alone until its links opened, it
+   * would lose the merge and go to the back of the line, even with the highest id.
+   */
+  #restart(member: Member): void {
+    member.join({ candidate: false }).catch((error) => this.onProblem(error));
+  }
+
+  get #hasLeader(): boolean {
+    return this.members.some(({ node }) => node?.leadership.isSelf);
   }
 
   #applyCuts(): void {

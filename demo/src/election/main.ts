@@ -15,9 +15,19 @@ const ELECTIONS = {
   quorum: 'A quorum is a majority: a leader stops unless 3 of the 5 keep confirming it.',
 };
 
+// The choices are kept in the address, so that Back and a reload return to them.
+const settings = byId<HTMLFormElement>('settings');
+const query = new URLSearchParams(location.search);
+for (const input of settings.querySelectorAll('input')) {
+  if (query.get(input.name) === input.value) input.checked = true;
+}
+settings.addEventListener('change', () => {
+  for (const [name, value] of new FormData(settings)) query.set(name, String(value));
+  history.replaceState(history.state, '', `?${query}`);
+});
+
 await site.start();
 
-const settings = byId<HTMLFormElement>('settings');
 let cluster = startCluster();
 draw();
 setInterval(tick, TICK_MS);

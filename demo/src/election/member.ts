@@ -22,6 +22,8 @@ export interface Surroundings {
   /** Aborts when the visitor starts another cluster. */
   readonly signal: AbortSignal;
   onProblem(problem: unknown): void;
+  /** Called when a quorum's member has been without a leader for longer than an election takes. */
+  onNoLeader(): void;
 }
 
 /** One member, across its restarts, with the faults that the page imitates. */
@@ -30,6 +32,8 @@ export class Member {
   /** `null` while it is crashed or starting. */
   node: DoyenNode | null = null;
   status: 'running' | 'crashed' | 'paused' = 'running';
+  /** Whether its current node has called `lead()`. */
+  hasJob = false;
   readonly #cluster: Surroundings;
   /** A voter needs its old store after a restart, or it would have forgotten its votes. */
   readonly #store = memoryStore();
@@ -45,7 +49,7 @@ export class Member {
     this.#cluster = cluster;
   }
 
-  async join(): Promise<DoyenNode> {
+  async join({ candidate = true } = {}): Promise<DoyenNode> {
     const { name, signal, timeline } = this.#cluster;
     this.status = 'running';
     timeline.end(this.name);
@@ -54,21 +58,31 @@ export class Member {
     // Members in one tab need no STUN server to find each other.
     const signaling = socketUrl(new URL(location.href), 'v1');
     const transport = faults(webrtc({ signaling, secret: 'none', iceServers: [] }));
-    const node = await join({ cluster: name, id: this.name, transport, signal, ...this.#options });
+    const node = await join({
+      cluster: name,
+      id: this.name,
+      transport,
+      signal,
+      candidate,
+      ...this.#options,
+    });
     this.#transport = transport;
     this.node = node;
 
     node.addEventListener('fault', (fault) => {
       if (fault.cause instanceof FencedError) this.#cluster.log.noteRejection(this.#entry);
+      else if (fault.code === 'no-leader') this.#cluster.onNoLeader();
       else if (CONNECTION_FAULTS.includes(fault.code)) this.#cluster.onProblem(fault);
     });
     return node;
   }
 
   startJob(): void {
-    if (!this.node) return;
+    if (!this.node || this.hasJob) return;
+    this.hasJob = true;
     const running = runJob(this.node, this.#cluster.log, (term) => this.#prepare(term));
     running.catch((error) => this.#cluster.onProblem(error));
+    this.node.leadership.setCandidacy(true);
   }
 
   /** Goes silent before leaving, so that the job stops but nobody hears a goodbye. */
@@ -77,6 +91,7 @@ export class Member {
     this.#enter('crashed');
     this.#leaving = this.node?.leave();
     this.node = null;
+    this.hasJob = false;
   }
 
   pauseBeforeNextWrite(): void {
@@ -147,5 +162,4 @@ export class Member {
   }
 }
 
-/** Other faults, such as a minority's `no-leader`, are what the visitor has asked for. */
 const CONNECTION_FAULTS = ['signaling-unreachable', 'peer-unreachable'];

@@ -16,6 +16,7 @@ export function newsOf(cluster: Cluster): News {
   const { problem, incident } = cluster;
   // A split needs no new connections, and the page learns that a problem is over only when it heals.
   if (problem && !cluster.isSplit) return problemNews(problem);
+  if (cluster.isStarved) return starvedNews(cluster);
 
   if (incident?.kind === 'crash') return crashNews(cluster, incident);
   if (incident?.kind === 'pause') return pauseNews(cluster, incident);
@@ -40,11 +41,21 @@ function problemNews(problem: unknown): News {
   };
 }
 
+function starvedNews({ hasStarted }: Cluster): News {
+  const need = hasStarted ? 'A quorum needs 3 of the 5' : 'A new quorum needs all 5';
+  return {
+    sentence: 'The members cannot elect a leader, so nobody runs the job.',
+    detail: `${need} members to answer in time. This device may be too busy.`,
+  };
+}
+
 /** For whatever the visitor's last fault does not explain. */
 function plainNews({ timeline: { jobs }, log }: Cluster): News {
   const [job] = jobs;
   if (!job) return { sentence: 'Nobody runs the job.', detail: 'An election is under way.' };
-  if (jobs.length > 1) return splitBrainNews(jobs);
+  if (jobs.length > 1) {
+    return { ...splitBrainNews(jobs), detail: 'All but one will stop when they hear each other.' };
+  }
 
   const next = log.fence ? 'pausing the leader' : 'splitting the network';
   return {
@@ -55,6 +66,7 @@ function plainNews({ timeline: { jobs }, log }: Cluster): News {
 
 function crashNews(cluster: Cluster, incident: Incident): News {
   const { victim, successor, at, endedAt } = incident;
+  if (cluster.timeline.jobs.length > 1) return plainNews(cluster);
   if (!successor && !endedAt) {
     return {
       sentence: `${victim.name} crashed, so nobody runs the job.`,

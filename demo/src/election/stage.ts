@@ -67,9 +67,11 @@ function drawMembers(cluster: Cluster): void {
   });
 }
 
-function roleOf({ status, node }: Member): string {
+export function roleOf({ status, node, hasJob }: Member): string {
   if (status !== 'running') return status;
   if (!node || node.state === 'joining') return 'joining';
+  // A node that finds nobody elects itself, but the page gives it no job to run.
+  if (!hasJob && node.members.length === 1) return 'alone';
 
   const leader = node.leadership.current?.id;
   if (!leader) return 'has no leader';
