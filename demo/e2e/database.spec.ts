@@ -119,7 +119,7 @@ test('two tabs that insert at once leave no duplicates, and a reload says that i
   await first.insertHalf();
   await second.insert.click();
   for (const tab of [first, second]) await expect(tab.insert).toBeEnabled();
-  await expect.poll(() => messages.evaluate(String)).toContain('already inserting');
+  await expect.poll(() => messages.evaluate((all) => all.join())).toContain('already inserting');
   await expect(error).toBeEmpty();
   await expect(second.tally).toHaveText('200 rows, no duplicates');
 
