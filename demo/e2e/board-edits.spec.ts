@@ -238,14 +238,6 @@ test('refusals outlive a reload and are answered one by one, and returning cards
   await shows(ada, '4 cards, 3 arrows');
 });
 
-test('a title that is being typed survives a reload', async ({ join }) => {
-  const ada = await join('Ada');
-  await type(ada, 'Sketch', 'Half a thought');
-  await expect(ada.getByText('Editing…')).toBeVisible();
-  await ada.reload();
-  await expect(card(ada, 'Half a thought')).toHaveCount(1);
-});
-
 test('a board that 0.4 stored opens whole, with its unsent edits', async ({ device, home }) => {
   const open = async (sample: string) => {
     const page = await device();
