@@ -7,7 +7,7 @@ import { compare, printRows } from './app.mjs';
 const STEPS = [
   ['download them all', 'downloadMs'],
   ['load a new tab, and open one', 'startMs'],
-  ['idle for the same time as above', 'idleMs'],
+  ['stay idle for as long as the four tabs', 'idleMs'],
   ['list the copies', 'listMs'],
   ['read each from the disk', 'readMs'],
   ['upload an offline edit to each', 'uploadMs'],
@@ -29,6 +29,8 @@ async function measure(app, count, idleMs) {
   await app.settle();
   const downloadMs = await app.cpuMs(() => app.call(tab, 'download', names));
 
+  // y-indexeddb does not say when it has stored the last note.
+  await app.settle();
   await tab.close();
   await app.settle();
   const startMs = await app.cpuMs(async () => {

@@ -434,7 +434,7 @@ function combine(earlier: Changes, later: Changes): Changes {
 
 /**
  * Typing has paused after this long. Until an edit is recorded, its tab would store the document
- * again if site data were cleared (Y78), so this must stay shorter than a click on "Log out".
+ * again if site data were cleared (Y78), so a longer pause would leave more after a logout.
  */
 const PAUSE_MS = 200;
 const MAX_WAIT_MS = 5 * PAUSE_MS;
