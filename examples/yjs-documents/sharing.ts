@@ -13,7 +13,7 @@ const sharesOf = db.prepare(`SELECT owner || '/' || name AS name, title, role, v
 export const roleOf = (user: string, id: NoteId) =>
   user === id[0] ? 'editor' : find.get(user, ...id)?.['role'];
 
-/** Any other role than these two ends the share. Returns false if there is no such note or share. */
+/** Any role but these two ends the share. Returns false if there is no such note or share. */
 export function share(id: NoteId, { guest, title, role }: Record<string, unknown>) {
   const granted = role === 'editor' || role === 'viewer' ? role : null;
   const user = encodeURIComponent(String(guest).slice(0, 200));

@@ -7,7 +7,7 @@ const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /**
  * Returns what the two notes apps have in common. `openNote` returns `doc`, `whenLoaded`, and
- * `whenSynced()`, and `doc.destroy()` closes the note. `readNote` resolves to a stored note's `Y.Doc`.
+ * `whenSynced()`, and `doc.destroy()` closes the note. `readNote` resolves to a stored `Y.Doc`.
  */
 export function notesPage(openNote, readNote) {
   const opened = new Map();

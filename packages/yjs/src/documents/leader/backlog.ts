@@ -6,7 +6,7 @@ import { type Cut, Transfers } from './transfers.ts';
 
 /**
  * - `denied`, `read-only` and `too-large`: see {@link DocumentRefusal}.
- * - `closed`: the server has closed the document without a verdict, as it also does when it shuts down.
+ * - `closed`: the server has closed the document without a verdict, as it does when it shuts down.
  * - `error`: something has failed on this device.
  * - `cut`: the socket has closed in the middle of a transfer, which may have been too large.
  */

@@ -232,7 +232,7 @@ function needsReport(request: Request, follower: Follower): boolean {
   return request.type === 'edit' ? !isListed(request.client, follower) : request.type !== 'cursor';
 }
 
-/** Whether the tab shows this open document as not uploaded, and will get a report when that ends. */
+/** Whether the tab shows this open document as not uploaded. It gets a report when that ends. */
 function isListed(client: Client, { documents, notUploaded }: Follower): boolean {
   const name = documents.get(client);
   return name !== undefined && notUploaded.includes(name);

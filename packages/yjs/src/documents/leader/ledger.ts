@@ -271,7 +271,7 @@ export class Ledger {
     return schemaVersionOf(key) < this.#options.store.schemaVersion;
   }
 
-  /** An older release keeps its copies, which its tabs may be adding to, or need after a rollback. */
+  /** An older release keeps its copies, which its tabs may add to, or need after a rollback. */
   get #ownCopies(): { key: RowKey; bytes: number }[] {
     return [...this.#copies.values()].filter(({ key }) => !this.#isOlder(key));
   }

@@ -2,7 +2,7 @@ import type { Report } from '../protocol.ts';
 
 /** What a tab knows of the documents that this device has stored (Y91). */
 export class Copies {
-  /** Says whether there is a copy, or `undefined` if that is not known yet. A change replaces it. */
+  /** Whether there is a copy, or `undefined` if that is not known yet. A change replaces it. */
   has: (name: string) => boolean | undefined = () => undefined;
   #stored: ReadonlySet<string> | undefined;
   /** Whether the leader is of Doyen 0.5, which never says. */

@@ -54,7 +54,7 @@ export class Tab {
     return document.handle;
   }
 
-  /** Closes this tab's documents of that name, deletes the copy, and returns its next generation. */
+  /** Closes this tab's documents of that name, deletes the copy, and returns its generation. */
   async remove(name: string): Promise<number> {
     this.#copies.onRemoved(name, Infinity);
     this.#forEach((document) => document.name === name && document.end());
