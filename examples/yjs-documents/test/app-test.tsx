@@ -10,7 +10,7 @@ class SilentSocket extends EventTarget {
   close = vi.fn();
 }
 vi.stubGlobal('WebSocket', SilentSocket);
-vi.stubGlobal('fetch', () => Promise.withResolvers().promise);
+vi.stubGlobal('fetch', () => new Promise(() => undefined));
 
 test('keeps a new note on the device', async () => {
   const user = crypto.randomUUID(); // each user has their own database
