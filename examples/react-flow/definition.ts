@@ -13,10 +13,11 @@ export const definition = defineRoom({
     seed(draft, content: Content) {
       if (!draft.isSeeded) Object.assign(draft, content, { isSeeded: true });
     },
-    add({ cards }, { id, title, position: { x, y } }: NewCard, call) {
-      // Two people who are apart pick the same free spot.
-      const column = Object.values(cards).filter((card) => Math.abs(card.position.x - x) < 180);
-      while (column.some((card) => Math.abs(card.position.y - y) < 70)) y += 72;
+    add({ cards }, { id, title, position: { x, y }, isUndo }: NewCard, call) {
+      // Two people who are apart pick the same free spot. An undo moves only a hidden card.
+      const [width, height] = isUndo ? [24, 24] : [180, 70];
+      const column = Object.values(cards).filter((card) => Math.abs(card.position.x - x) < width);
+      while (column.some((card) => Math.abs(card.position.y - y) < height)) y += 72;
       cards[id ?? call.id] ??= { title, position: { x, y } };
     },
     rename({ cards }, { id, title, was }: Rename) {

@@ -11,7 +11,9 @@ export function isMissing({ cards, edges }: Content, board: Content): boolean {
 
 /** Puts deleted cards and arrows back. `add` leaves alone a card that someone has restored. */
 export function restore(deleted: Content, board: Content, actions: Board['actions']): void {
-  for (const [id, card] of Object.entries(deleted.cards)) void actions.add({ ...card, id });
+  for (const [id, card] of Object.entries(deleted.cards)) {
+    void actions.add({ ...card, id, isUndo: true });
+  }
 
   const cards = { ...deleted.cards, ...board.cards };
   for (const { source, target } of Object.values(deleted.edges)) {

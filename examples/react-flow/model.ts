@@ -20,8 +20,8 @@ export type State = Content & { isSeeded: boolean };
 // The actions' inputs. What their author saw is optional, because a device may still have unsent
 // edits from version 0.
 
-/** An `id` restores a card that was deleted. */
-export type NewCard = Card & { id?: string };
+/** An `id` restores a card that was deleted. With `isUndo`, it may overlap others again. */
+export type NewCard = Card & { id?: string; isUndo?: boolean };
 /** `was` is the title before its author began to type. `position` lets them restore the card. */
 export type Rename = { id: string; title: string; was?: string; position?: Point };
 /** By card id. `after` is the card's `lastMove` before the drag, or `''` if it had none. */

@@ -17,7 +17,12 @@ export interface Refusal {
 export function explainRefusal({ name, input, error }: RolledBackCall, board: Content): Refusal {
   const reason = (error as Error).message;
   const refusal = explainEdit(name, input, board);
-  return refusal ? { ...refusal, text: `${refusal.text} was undone. ${reason}` } : { text: reason };
+  if (!refusal) return { text: reason };
+
+  // "Rename anyway" replaces the current title, which can be newer than the one in the reason.
+  const title = name === 'rename' ? board.cards[(input as Rename).id]?.title : undefined;
+  const news = title === undefined || reason.includes(`“${title}”`) ? '' : ` It is now “${title}”.`;
+  return { ...refusal, text: `${refusal.text} was undone. ${reason}${news}` };
 }
 
 function explainEdit(name: string, input: unknown, board: Content): Refusal | undefined {

@@ -1,4 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { definition } from '../definition.ts';
+import { restore } from '../deletion.ts';
 import { contentOf, sample } from '../model.ts';
 import { explainRefusal } from '../refusal.ts';
 import { savedList } from '../saved-list.ts';
@@ -83,4 +85,20 @@ test.each([
 
 test('a damaged deletion is skipped', () => {
   expect([deletion, ...damage(deletion)].filter(isContent)).toEqual([deletion]);
+});
+
+test('a refused title names the one that it would replace now', () => {
+  const error = new Error('Someone has named the card “Older”.');
+  const call = { name: 'rename', input: { id: 'launch', title: 'Mine' }, error };
+  expect(explainRefusal({ ...call, fate: 'rejected' }, sample).text).toMatch(/is now “Launch”\.$/);
+});
+
+test.each([
+  ['beside another returns to its place', 100, 260],
+  ['behind another moves below it', 130, 332],
+])('a restored card %s', (_, x, y) => {
+  const state = { ...structuredClone(sample), isSeeded: true };
+  const add = (card) => definition.actions.add(state, card, { id: 'call' });
+  restore({ cards: { old: { title: 'Old', position: { x, y: 260 } } }, edges: {} }, state, { add });
+  expect(state.cards.old.position).toEqual({ x, y });
 });
