@@ -9,10 +9,11 @@ interface Closable {
 /** The part of a user's `sharedDocuments()` that the hook uses. */
 interface Documents<Opened> {
   readonly open: (name: string) => Opened;
-  readonly subscribe: (listener: (snapshot: Snapshot) => void) => () => void;
+  readonly subscribe: (listener: (snapshot: DocumentsStatus) => void) => () => void;
 }
 
-interface Snapshot {
+/** The part of the documents' snapshot that the hook uses. */
+interface DocumentsStatus {
   readonly status: string;
   readonly statusOf: (name: string) => string;
 }
